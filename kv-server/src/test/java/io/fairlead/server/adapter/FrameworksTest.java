@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.AuthFixture;
 import io.fairlead.server.ClientProgram;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.embedded.EmbeddedKv;
@@ -96,16 +97,79 @@ class FrameworksTest {
         }
     }
 
+    /** The address in the manual's recipe for the namespace {@code prod}. */
+    private static String dubboRecipe(String user, String server) throws IOException {
+        String key = "dubbo.registry.address=";
+        return Files.readAllLines(Path.of("../docs/compatibility/zookeeper.md")).stream()
+                .filter(line -> line.startsWith(key))
+                .findFirst()
+                .orElseThrow()
+                .substring(key.length())
+                .replace("USER:PASSWORD", user + ":" + user)
+                .replace("HOST:2181", server);
+    }
+
     @Test
-    void dubbo_calls_an_application_that_it_finds_by_its_metadata(EmbeddedKv kv) throws Exception {
-        EmbeddedMember member = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
-        try (ClientProgram first = startClientProcess(
-                        "dubbo", "DubboCalls", "nacos://" + member.endpoint().getAuthority(), "one");
-                ClientProgram second =
-                        startClientProcess("dubbo", "DubboCalls", "zookeeper://" + member.zooKeeper(), "two")) {
-            awaitLastOutputLine(first, "hello ", "caller from one");
-            awaitLastOutputLine(second, "hello ", "caller from two");
+    void dubbo_applications_of_a_team_find_each_other_inside_its_namespace() throws Exception {
+        try (EmbeddedKv kv = EmbeddedKv.start()) {
+            EmbeddedMember member = kv.members().get(0);
+            AuthFixture teams = AuthFixture.enableAuth(AdapterSupport.httpClientFor(member))
+                    .addUser("provider", "write namespace prod")
+                    .addUser("caller", "write namespace prod");
+            String nacos = "nacos://" + member.endpoint().getAuthority()
+                    + "?namespace=prod&username=provider&password=provider";
+            try (ClientProgram first = startClientProcess("dubbo", "DubboCalls", "one", "instance", nacos, nacos);
+                    ClientProgram second = startClientProcess(
+                            "dubbo",
+                            "DubboCalls",
+                            "two",
+                            "all",
+                            dubboRecipe("provider", member.zooKeeper()),
+                            dubboRecipe("caller", member.zooKeeper()))) {
+                awaitLastOutputLine(first, "result ", "hello caller from one");
+                awaitLastOutputLine(second, "result ", "hello caller from two");
+                assertDubboUsesItsNamespace(teams, member, second);
+            }
         }
+    }
+
+    private static void assertDubboUsesItsNamespace(AuthFixture teams, EmbeddedMember member, ClientProgram client) {
+        HttpTester http = AdapterSupport.httpClientFor(member);
+        String[] team = AuthFixture.bearerHeader(teams.createToken("team", "caller"));
+        String dubbo = "/znodes/v1/fairlead/ns/prod/dubbo";
+        String type = "trial.DubboCalls$Greeter";
+        for (String service : List.of("two", "providers:" + type + "::")) {
+            eventually(() -> assertThat(http.send(
+                                    "GET",
+                                    "/nacos/v1/ns/instance/list?namespaceId=prod&serviceName=" + service,
+                                    "",
+                                    team)
+                            .json()
+                            .path("hosts"))
+                    .isNotEmpty());
+        }
+        assertThat(http.send("GET", dubbo + "/mapping/" + type + "?raw", "", team)
+                        .body())
+                .isEqualTo("two");
+        assertThat(http.send("GET", dubbo + "/metadata?view=children", "", team).body())
+                .contains("\"two\"");
+        assertThat(teams.sendAsRoot("GET", "/znodes/v1/?view=children", "").body())
+                .contains("[\"fairlead\",\"zookeeper\"]");
+
+        String rule = dubbo + "/config/dubbo/" + type + "::.condition-router";
+        String noProvider = "configVersion: v3.0\nenabled: true\nforce: true\nkey: any\nconditions: ['=> port = 1']\n";
+        assertThat(http.send("POST", rule, noProvider, team).status()).isEqualTo(201);
+        awaitLastOutputLine(client, "result ", "no provider");
+        assertThat(http.send("DELETE", rule, "", team).status()).isEqualTo(204);
+        awaitLastOutputLine(client, "result ", "hello caller from two");
+
+        String application = "/registry/v1/services/two";
+        String id = http.send("GET", application + "?namespace=prod", "", team)
+                .json()
+                .at("/instances/0/id")
+                .asText();
+        teams.sendAsRoot("POST", application + "/instances/" + id + "/drain?namespace=prod", "");
+        awaitLastOutputLine(client, "result ", "no provider");
     }
 
     @Test

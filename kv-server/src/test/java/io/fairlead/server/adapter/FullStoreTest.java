@@ -172,6 +172,12 @@ class FullStoreTest {
             first.create("/a", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             first.create("/b", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
             first.create("/mine", new byte[0], ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            http.send("POST", "/znodes/v1/services/stopped", "");
+            byte[] address = "{\"address\":\"127.0.0.1\"}".getBytes(StandardCharsets.UTF_8);
+            for (String id : List.of("deleted", "closed")) {
+                first.create("/services/stopped/" + id, address, ZooDefs.Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+            }
+            await(() -> AdapterSupport.fetchInstanceHosts(http, "stopped").size() == 2);
 
             assertThat(fillStore(member, i -> "live/" + i)).isBetween(13, 15);
             assertThat(putValueOfSize(member, "small", 1).join().error()).isEqualTo(KvError.NO_SPACE);
@@ -190,8 +196,15 @@ class FullStoreTest {
             assertThat(replica(member).alarms()).containsExactly(AlarmType.NOSPACE);
             first.delete("/a", -1);
             assertThatThrownBy(() -> first.setData("/b", new byte[1], -1)).hasMessageContaining("Quota");
-            first.close();
             HttpTester restarted = new HttpTester(member.endpoint().getPort());
+            assertThat(restarted
+                            .send("POST", "/registry/v1/services/stopped/instances/closed/drain")
+                            .headers()
+                            .allValues("warning"))
+                    .anyMatch(warning -> warning.contains("ZooKeeper callers still get the instance"));
+            first.delete("/services/stopped/deleted", -1);
+            first.close();
+            await(() -> AdapterSupport.fetchInstanceHosts(restarted, "stopped").isEmpty());
             assertThat(restarted.send("GET", "/znodes/v1/mine").status()).isEqualTo(404);
             assertThat(restarted.send("DELETE", "/znodes/v1/b").status()).isBetween(200, 204);
             assertThat(paths)

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The in-memory znodes and sessions, built from store keys that may arrive in any order.
  *
- * <p><b>Threads:</b> one at a time; {@code find}, {@code nodes} and the {@code growth} methods may be called on any.
+ * <p><b>Threads:</b> one at a time; {@code find}, {@code nodes}, {@code overlay} and the {@code growth} methods may be called on any.
  */
 final class DataTree {
     /** A node with its places in the maps and sets below, and the timer of an expirable one. */
@@ -53,6 +53,7 @@ final class DataTree {
     private final NavigableSet<Ephemeral> ephemerals =
             new TreeSet<>(Comparator.comparingLong(Ephemeral::owner).thenComparing(Ephemeral::path));
     private final Set<String> expirable = new HashSet<>();
+    private final TreeOverlay overlay = new TreeOverlay();
     private long dataBytes;
     private long heapBytes;
 
@@ -62,7 +63,19 @@ final class DataTree {
     interface Observer {
         Observer NONE = new Observer() {};
 
+        /** Called for each change of a stored node, and when an expired one is forgotten. */
+        default void nodeWritten(String path) {}
+
+        /** Called when the node at a path, or else its substitute, has changed. */
         default void nodeChanged(String path, @Nullable Znode before, @Nullable Znode after, long zxid) {}
+
+        /** Called when a node or substitute has been hidden, or is shown again. */
+        default void visibilityChanged(String path, Znode node, long zxid) {}
+
+        /** Whether a node that is deleted because its session has expired remains as its own substitute. */
+        default boolean outlastsSession(String path) {
+            return false;
+        }
 
         /** Called when a session has ended or a connection has attached to it. */
         default void sessionChanged(String key) {}
@@ -79,7 +92,8 @@ final class DataTree {
             Znode written = isDeleted ? null : parseNode(path, entry);
             Znode after = written == null ? TreePaths.builtInNode(path) : written;
             if (after != null || nodes.containsKey(path)) {
-                observer.nodeChanged(path, set(path, after), after, entry.getModRevision());
+                applyNode(path, after, entry.getModRevision(), observer);
+                observer.nodeWritten(path);
             }
         } else if (key.startsWith(TreePaths.CHILDREN)) {
             String path = key.substring(TreePaths.CHILDREN.length());
@@ -92,6 +106,71 @@ final class DataTree {
                 MalformedRecords.report(
                         "ZooKeeper session", entry.getKey(), entry.getModRevision(), "the id is not hexadecimal");
             }
+        }
+    }
+
+    private void applyNode(String path, @Nullable Znode after, long zxid, Observer observer) {
+        Znode before = nodes.get(path);
+        Companion wasCompanion = Companion.of(path, before);
+        Companion isCompanion = Companion.of(path, after);
+        Znode shownBefore = findShown(path);
+        // The key of a session precedes those of its nodes. A session that is closed has no service znodes left.
+        if (after == null && before != null && hasLostOwner(before) && observer.outlastsSession(path)) {
+            overlay.addExpired(path, before, System.nanoTime());
+        }
+        set(path, after);
+        if (after != null) {
+            overlay.removeExpired(path);
+        }
+        if (before != null && after != null && wasCompanion == null && isCompanion == null) {
+            observer.nodeChanged(path, before, after, zxid);
+        } else if (after != null && isCompanion == null) {
+            // A substitute with the same data is not reported as deleted, so that callers see no gap.
+            boolean differs = shownBefore != null && !shownBefore.getData().equals(after.getData());
+            observer.nodeChanged(path, differs ? shownBefore : null, after, zxid);
+        } else {
+            reportReplacement(path, shownBefore, zxid, observer);
+        }
+        if (isCompanion != null) {
+            applyCompanion(isCompanion, isCompanion.subjectOf(path), after, zxid, observer);
+        } else if (wasCompanion != null) {
+            applyCompanion(wasCompanion, wasCompanion.subjectOf(path), null, zxid, observer);
+        }
+    }
+
+    private boolean hasLostOwner(Znode node) {
+        return node.getOwner() != 0 && attachRevision(node.getOwner()) == 0;
+    }
+
+    private void applyCompanion(
+            Companion kind, String subject, @Nullable Znode companion, long zxid, Observer observer) {
+        Znode before = findShown(subject);
+        boolean wasHidden = overlay.isHidden(subject);
+        overlay.setCompanion(kind, subject, companion);
+        if (before != null && wasHidden != overlay.isHidden(subject)) {
+            observer.visibilityChanged(subject, before, zxid);
+        }
+        reportReplacement(subject, before, zxid, observer);
+    }
+
+    /** Callers need not learn that a substitute with the same data has taken the place of a node or of another substitute. */
+    private void reportReplacement(String path, @Nullable Znode before, long zxid, Observer observer) {
+        Znode after = findShown(path);
+        boolean isSame = (before == null || after == null)
+                ? before == null && after == null
+                : before.getData().equals(after.getData());
+        if (!isSame) {
+            observer.nodeChanged(path, before, after, zxid);
+        }
+    }
+
+    /** Ends the substitutes of expired nodes for which the leader has not stored a copy in time. */
+    void removeOverdueSubstitutes(long zxid, Observer observer) {
+        for (String path : overlay.overdue(System.nanoTime())) {
+            Znode before = findShown(path);
+            overlay.removeExpired(path);
+            reportReplacement(path, before, zxid, observer);
+            observer.nodeWritten(path);
         }
     }
 
@@ -209,7 +288,7 @@ final class DataTree {
         return heapBytes;
     }
 
-    private @Nullable Znode set(String path, @Nullable Znode after) {
+    private void set(String path, @Nullable Znode after) {
         Znode before = after == null ? nodes.remove(path) : nodes.put(path, after);
         heapBytes += sizeOf(path, after) - sizeOf(path, before);
         dataBytes += (after == null ? 0 : after.getData().size())
@@ -229,10 +308,9 @@ final class DataTree {
                 childNames.remove(parent);
             }
         }
-        return before;
     }
 
-    private static void setMembership(Set<String> set, String element, boolean belongs) {
+    static void setMembership(Set<String> set, String element, boolean belongs) {
         if (belongs) {
             set.add(element);
         } else {
@@ -242,6 +320,16 @@ final class DataTree {
 
     @Nullable Znode find(String path) {
         return nodes.get(path);
+    }
+
+    /** Returns the node at a path or else its substitute, even if it is hidden. A companion counts as missing. */
+    @Nullable Znode findShown(String path) {
+        Znode node = nodes.get(path);
+        return node == null || Companion.of(path, node) != null ? overlay.substitute(path) : node;
+    }
+
+    TreeOverlay overlay() {
+        return overlay;
     }
 
     /** Returns a node, or throws NO_NODE if it does not exist. */

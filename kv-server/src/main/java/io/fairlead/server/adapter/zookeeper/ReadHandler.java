@@ -18,6 +18,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.ToIntBiFunction;
 
 /** Handles one connection's reads and watches, which this member serves locally. */
@@ -30,8 +31,15 @@ final class ReadHandler implements WatchTable.Watcher {
     private final WatchTable watches;
     private final ConnectionCredentials credentials;
     private final ReplyWriter replies;
+    private final LongSupplier session;
 
-    ReadHandler(TreeCache treeCache, WatchTable watches, ConnectionCredentials credentials, ReplyWriter replies) {
+    ReadHandler(
+            TreeCache treeCache,
+            WatchTable watches,
+            ConnectionCredentials credentials,
+            ReplyWriter replies,
+            LongSupplier session) {
+        this.session = session;
         this.treeCache = treeCache;
         this.watches = watches;
         this.credentials = credentials;
@@ -57,11 +65,10 @@ final class ReadHandler implements WatchTable.Watcher {
     }
 
     private boolean isStatCostly(String path) {
-        return treeCache.tree().childNames(path).size() > COSTLY_NAMES
-                && !credentials.rights().mayReadAllBelow(path);
+        return treeCache.tree().childNames(path).size() > COSTLY_NAMES && !view().listsAll(path);
     }
 
-    void handle(int xid, int code, ByteBuf in, long session) {
+    void handle(int xid, int code, ByteBuf in) {
         if (code == OpCode.SET_WATCHES || code == OpCode.SET_WATCHES2) {
             // Clients ignore an error in this reply and would miss events, so a limit closes the connection instead.
             setWatches(in, code == OpCode.SET_WATCHES2);
@@ -76,7 +83,7 @@ final class ReadHandler implements WatchTable.Watcher {
                 case OpCode.GET_ACL -> getAcl(Jute.readString(in), out);
                 case OpCode.GET_EPHEMERALS ->
                     writeNames(
-                            treeCache.tree().ephemerals(session, Jute.readString(in)).stream()
+                            treeCache.tree().ephemerals(session.getAsLong(), Jute.readString(in)).stream()
                                     .filter(credentials.rights()::mayRead)
                                     .toList(),
                             out);
@@ -91,7 +98,7 @@ final class ReadHandler implements WatchTable.Watcher {
     }
 
     private TreeView view() {
-        return new TreeView(treeCache.tree(), credentials.rights());
+        return new TreeView(treeCache.tree(), credentials.rights(), session.getAsLong());
     }
 
     /** Checks the roles before anything looks at the tree. */
@@ -101,7 +108,11 @@ final class ReadHandler implements WatchTable.Watcher {
     }
 
     private Znode getNode(TreeView view, String path, int permissions) {
-        return TreeView.require(view.findOrAssume(path), permissions, credentials.identities(view.rights()));
+        return TreeView.require(view.findOrAssume(path), permissions, identities(view.rights(), path));
+    }
+
+    private List<ZnodeAcl> identities(ZnodeRights rights, String path) {
+        return rights.readsDespiteAcl(path) ? List.of(Acls.ROOT) : credentials.identities(rights);
     }
 
     private static void writeStat(TreeView view, String path, Znode node, ByteBuf out) {
@@ -110,14 +121,14 @@ final class ReadHandler implements WatchTable.Watcher {
 
     private void exists(String path, boolean isWatched, ByteBuf out) {
         TreeView view = authorize(path, ZnodeRights::maySee);
-        boolean exists = view.findOrAssume(path) != null;
-        if (exists) {
-            writeStat(view, path, getNode(view, path, Acls.READ), out);
+        Znode node = view.findStoredOrAssume(path);
+        if (node != null) {
+            writeStat(view, path, TreeView.require(node, Acls.READ, identities(view.rights(), path)), out);
         }
         if (isWatched) {
             watch(path, WatchTable.DATA);
         }
-        Reason.NO_NODE.throwUnless(exists);
+        Reason.NO_NODE.throwUnless(node != null);
     }
 
     private void get(int code, String path, boolean isWatched, ByteBuf out) {
@@ -159,7 +170,7 @@ final class ReadHandler implements WatchTable.Watcher {
             // A limit that depends on a node must not reveal the node, and filtering the children is not free.
             Znode node = view.rights().maySee(path) ? view.find(path) : null;
             aclEntries[0] += node == null ? 0 : node.getAclCount();
-            filtered[0] += node == null || view.rights().mayReadAllBelow(path)
+            filtered[0] += node == null || view.listsAll(path)
                     ? 0
                     : view.tree().childNames(path).size();
             Reason.BAD_ARGUMENTS.throwUnless(filtered[0] <= MAX_FILTERED_NAMES || start == first);
@@ -309,6 +320,11 @@ final class ReadHandler implements WatchTable.Watcher {
     }
 
     @Override
+    public boolean owns(Znode node) {
+        return node.getOwner() != 0 && node.getOwner() == session.getAsLong();
+    }
+
+    @Override
     public boolean maySee(String watchedPath, String path, Znode node, boolean isDataChange) {
         TreeView view = view();
         return (watchedPath.equals(path) ? view.showsByName(path, node) : view.shows(path, node))
@@ -318,7 +334,7 @@ final class ReadHandler implements WatchTable.Watcher {
     /** As in ZooKeeper, an event that the ACL hides still ends a one-time watch. */
     @Override
     public void onEvent(int event, String path, Znode node, long zxid) {
-        if (node.getAclCount() == 0 || Acls.allows(node, Acls.READ, credentials.identities(credentials.rights()))) {
+        if (node.getAclCount() == 0 || Acls.allows(node, Acls.READ, identities(credentials.rights(), path))) {
             replies.sendEvent(event, path, zxid);
         }
     }

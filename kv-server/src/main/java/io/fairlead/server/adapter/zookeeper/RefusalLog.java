@@ -1,5 +1,6 @@
 package io.fairlead.server.adapter.zookeeper;
 
+import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.limits.Limit;
 import java.util.HashSet;
 import java.util.Set;
@@ -8,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the limit that a client has exceeded, because ZooKeeper's errors have no text. Each cause is logged at most once
- * in ten seconds. <b>Threads:</b> any.
+ * Logs what ZooKeeper's protocol cannot tell a client: the limit that it has exceeded, or why its znode is not an
+ * instance. Each cause is logged at most once in ten seconds. <b>Threads:</b> any.
  */
 final class RefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(RefusalLog.class);
@@ -34,6 +35,16 @@ final class RefusalLog {
         if (isDue(cause)) {
             LOG.warn("ZooKeeper request rejected: client={} cause={}", client, cause);
         }
+    }
+
+    /** Logs why a service znode is not an instance. Returns false if the line was suppressed. */
+    static boolean logUnregistered(String path, String cause) {
+        boolean isDue = isDue(TreePaths.parent(path) + " " + cause);
+        if (isDue) {
+            // The parameters of a Dubbo URL can contain a token.
+            LOG.warn("service znode is not an instance: path={} cause={}", path.split("(?i)%3F", 2)[0], cause);
+        }
+        return isDue;
     }
 
     /** Returns whether a cause may be logged now, and notes that it is. */

@@ -16,8 +16,10 @@ import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.RequestJson;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceBuilder;
+import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.InstanceMapping;
 import io.fairlead.server.service.registry.InstanceStatus;
+import io.fairlead.server.service.registry.RegistryScope;
 import io.fairlead.server.service.registry.ServiceWeights;
 import java.io.IOException;
 import java.net.URI;
@@ -109,26 +111,45 @@ record ServiceNodeCodec(String servicesPath) {
         return path.startsWith(DUBBO + "/") ? DUBBO : servicesPath;
     }
 
-    /** Converts a node to an instance. The result is empty if the node does not describe one. */
-    Optional<Instance> toInstance(String path, Znode node) {
-        try {
-            ZooKeeperLimits.SERVICE_NODE.check(
-                    (long) path.length() + node.getData().size());
-            Instance instance = (path.startsWith(DUBBO + "/") ? fromDubbo(path) : fromCurator(path, node))
-                    .extras(Map.of(PATH_EXTRA, path))
-                    .build();
-            var unused = instance.key(); // checks the names
-            return Optional.of(instance);
-        } catch (LimitExceededException e) {
-            RefusalLog.log(e, RegistryBridge.LOG_NAME);
-            return Optional.empty();
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
+    /** Whether a path is at or below the base of Dubbo or of Curator's services. */
+    boolean isInBase(String path) {
+        return (path + "/").startsWith(baseOf(path + "/") + "/");
     }
 
-    private static InstanceBuilder fromCurator(String path, Znode node) throws IOException {
-        JsonNode json = RequestJson.parse(node.getData().toByteArray());
+    /** The path of the znode with which an instance has registered; null if it has used another protocol. */
+    static @Nullable String pathOf(Instance instance) {
+        return instance.extras().get(PATH_EXTRA);
+    }
+
+    /** The key that the instance at a path has in a scope. Throws an {@code IllegalArgumentException} if it is invalid. */
+    static InstanceKey keyOf(RegistryScope scope, String path) {
+        return path.startsWith(DUBBO + "/")
+                ? scope.instance(dubboService(path), dubboId(dubboAddress(path)))
+                : scope.instance(TreePaths.lastSegment(TreePaths.parent(path)), TreePaths.lastSegment(path));
+    }
+
+    /**
+     * Converts a node to an instance.
+     *
+     * @throws IllegalArgumentException if the node does not describe one
+     * @throws LimitExceededException if it is too large
+     */
+    Instance toInstance(String path, Znode node) {
+        ZooKeeperLimits.SERVICE_NODE.check((long) path.length() + node.getData().size());
+        Instance instance = (path.startsWith(DUBBO + "/") ? fromDubbo(path) : fromCurator(path, node))
+                .extras(Map.of(PATH_EXTRA, path))
+                .build();
+        var unused = instance.key(); // checks the names
+        return instance;
+    }
+
+    private static InstanceBuilder fromCurator(String path, Znode node) {
+        JsonNode json;
+        try {
+            json = RequestJson.parse(node.getData().toByteArray());
+        } catch (IOException e) {
+            throw new IllegalArgumentException("its data is not JSON", e);
+        }
         Map<String, String> metadata = new HashMap<>();
         json.at("/payload/metadata")
                 .properties()
@@ -146,12 +167,22 @@ record ServiceNodeCodec(String servicesPath) {
                 .metadata(metadata);
     }
 
-    private static InstanceBuilder fromDubbo(String path) {
+    /** A provider's URL without its parameters. */
+    private static URI dubboAddress(String path) {
         String[] halves = URLDecoder.decode(TreePaths.lastSegment(path), UTF_8).split("\\?", 2);
         URI url = URI.create(halves[0]);
         if (url.getHost() == null || url.getScheme() == null || halves.length < 2) {
             throw new IllegalArgumentException("the znode name is not a Dubbo provider URL");
         }
+        return url;
+    }
+
+    private static String dubboId(URI address) {
+        return address.getScheme() + "@" + address.getAuthority();
+    }
+
+    private static InstanceBuilder fromDubbo(String path) {
+        URI url = dubboAddress(path);
         Map<String, String> metadata = new HashMap<>(Map.of(
                 "category",
                 PROVIDERS,
@@ -163,7 +194,7 @@ record ServiceNodeCodec(String servicesPath) {
         return new InstanceBuilder()
                 .api(ZOOKEEPER)
                 .service(dubboService(path))
-                .id(url.getScheme() + "@" + url.getAuthority())
+                .id(dubboId(url))
                 .host(url.getHost())
                 .port(url.getPort())
                 .metadata(metadata);
@@ -207,6 +238,7 @@ record ServiceNodeCodec(String servicesPath) {
         return Optional.of(isDubbo ? forDubbo(instance) : forCurator(instance, format))
                 .filter(serviceNode ->
                         TreePaths.isValid(serviceNode.path) && ZooKeeperLimits.allowsPath(serviceNode.path))
+                .filter(serviceNode -> !Companion.isNamedIn(serviceNode.path))
                 // Otherwise metadata could claim the version or group of a service that belongs to another user.
                 .filter(serviceNode -> !isDubbo
                         || withoutEmptyParts(dubboService(serviceNode.path))

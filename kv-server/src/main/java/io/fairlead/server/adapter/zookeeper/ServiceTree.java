@@ -5,8 +5,10 @@ import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.NodeFormat;
 import io.fairlead.server.adapter.zookeeper.ServiceNodeCodec.ServiceNode;
 import io.fairlead.server.adapter.zookeeper.ServiceScope.Level;
+import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegistryScope;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -76,17 +78,32 @@ final class ServiceTree {
         return services == null ? null : services.movedTo(chroot.scope());
     }
 
-    /** Converts a node to an instance. The result is empty if the node does not describe one. */
-    Optional<Instance> toInstance(String path, Znode node) {
+    /** The scope whose chroot has a path among its services or Dubbo's data; null if it is no such path. */
+    @Nullable RegistryScope chrootScopeOf(String path) {
         Chroot chroot = chrootOf(path);
-        return codec.toInstance(chroot.relative(path), node).map(instance -> {
-            if (chroot.isRoot()) {
-                return instance;
-            }
-            Map<String, String> extras = new TreeMap<>(instance.extras());
-            extras.put(ServiceNodeCodec.PATH_EXTRA, path);
-            return chroot.scope().place(instance).toBuilder().extras(extras).build();
-        });
+        return !chroot.isRoot() && codec.isInBase(chroot.relative(path)) ? chroot.scope() : null;
+    }
+
+    /** The key that the instance at a path would have; null if no instance can be there. */
+    @Nullable InstanceKey keyOf(String path) {
+        Chroot chroot = chrootOf(path);
+        try {
+            return isInstancePath(path) ? ServiceNodeCodec.keyOf(chroot.scope(), chroot.relative(path)) : null;
+        } catch (IllegalArgumentException | LimitExceededException e) {
+            return null;
+        }
+    }
+
+    /** Converts a node to an instance, or throws as {@link ServiceNodeCodec#toInstance} does. */
+    Instance toInstance(String path, Znode node) {
+        Chroot chroot = chrootOf(path);
+        Instance instance = codec.toInstance(chroot.relative(path), node);
+        if (chroot.isRoot()) {
+            return instance;
+        }
+        Map<String, String> extras = new TreeMap<>(instance.extras());
+        extras.put(ServiceNodeCodec.PATH_EXTRA, path);
+        return chroot.scope().place(instance).toBuilder().extras(extras).build();
     }
 
     /** Converts an instance to a node below a chroot of its scope. The result is empty if it has no node. */

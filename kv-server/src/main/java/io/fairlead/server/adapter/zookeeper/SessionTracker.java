@@ -3,11 +3,13 @@ package io.fairlead.server.adapter.zookeeper;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.RangeResponse;
+import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
@@ -167,8 +169,27 @@ final class SessionTracker {
         return replica.renew(Caller.SERVER, id).thenApply(seconds -> seconds > 0);
     }
 
-    /** Closes a session. Completes when its ephemeral nodes have been deleted. */
+    /**
+     * Closes a session. Completes when its ephemeral nodes have been deleted. Its service znodes are deleted first,
+     * because one that is deleted with its session counts as expired.
+     */
     CompletionStage<Long> close(long id) {
+        DataTree tree = treeCache.tree();
+        List<TreeOp> deregistrations = !replica.supports(Feature.SILENT_INSTANCES)
+                ? List.of()
+                : tree.ephemerals(id, "").stream()
+                        .filter(owners.services()::isInstancePath)
+                        .map(path -> TreeOps.delete(path)
+                                .setMzxid(tree.get(path).getMzxid())
+                                .build())
+                        .toList();
+        return treeCache
+                .writeEach(0, deregistrations)
+                .handle((any, failure) -> id)
+                .thenCompose(this::revoke);
+    }
+
+    private CompletionStage<Long> revoke(long id) {
         return replica.write(
                         Caller.SERVER,
                         KvCommand.Kind.LEASE_REVOKE,

@@ -125,8 +125,9 @@ final class TreeCache {
         return index.tryHold(tree.heapBytes() + derivedBytes) || index.tryHold(tree.heapBytes());
     }
 
-    /** Retries a failed load, and fails the requests that have waited too long for the tree. */
+    /** Ends overdue substitutes, retries a failed load, and fails the requests that have waited too long for the tree. */
     void tick() {
+        tree.removeOverdueSubstitutes(zxid, observer);
         long now = replica.nanoTime();
         if (!isLoading && (needsLoad || index.isLoadDue(replica.revision(), now))) {
             needsLoad = false;

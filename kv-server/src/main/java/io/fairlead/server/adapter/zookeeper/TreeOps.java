@@ -5,6 +5,7 @@ import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TreeOp;
 import io.fairlead.kv.proto.TreeRequest;
+import io.fairlead.kv.proto.TreeWrite;
 import io.fairlead.kv.proto.TreeWriteResult;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.Acls;
@@ -53,6 +54,15 @@ final class TreeOps {
 
     static TreeOp.Builder delete(String path) {
         return TreeOp.newBuilder().setType(TreeOp.Type.DELETE).setPath(path).setVersion(-1);
+    }
+
+    /** Whether a write only deletes service znodes that exist. No rate limit may refuse that. */
+    static boolean deregisters(TreeWrite write, DataTree tree, ServiceTree services) {
+        return write.getOpsCount() > 0
+                && write.getOpsList().stream()
+                        .allMatch(op -> op.getType() == TreeOp.Type.DELETE
+                                && tree.find(op.getPath()) != null
+                                && services.isInstancePath(op.getPath()));
     }
 
     /**

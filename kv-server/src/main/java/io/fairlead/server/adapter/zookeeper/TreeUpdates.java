@@ -50,6 +50,22 @@ final class TreeUpdates {
         bytes += path.length() + data.size();
     }
 
+    /** Creates a {@link Companion} with the data and ACL of {@code content}, unless its path is taken. */
+    void createCompanion(String path, Znode content) {
+        if (isFull() || tree.find(path) != null) {
+            return;
+        }
+        TreeOp.Builder op =
+                TreeOps.create(
+                        path, Znode.newBuilder().setData(content.getData()).setOfRegistry(true))
+                        .toBuilder();
+        if (content.getAclCount() > 0) {
+            op.getNodeBuilder().clearAcl().addAllAcl(content.getAclList());
+        }
+        ops.put(path, op.build());
+        bytes += path.length() + content.getData().size();
+    }
+
     void setData(String path, Znode old, ByteString data) {
         ops.put(path, TreeOps.setData(path, data).setMzxid(old.getMzxid()).build());
         bytes += path.length() + data.size();

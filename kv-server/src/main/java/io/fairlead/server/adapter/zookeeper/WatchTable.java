@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The watches registered on this member. They are not persisted: clients re-register them on reconnect. */
@@ -48,6 +49,9 @@ final class WatchTable {
     interface Watcher {
         /** Counts a watched path against the user's limits, or throws. Returns the action that ends the count. */
         Runnable countWatch(String path);
+
+        /** Whether a node is an ephemeral one of this connection's session. */
+        boolean owns(Znode node);
 
         /** Whether the user may learn of a change of a node. If not, the change leaves the watches as they are. */
         boolean maySee(String watchedPath, String path, Znode node, boolean isDataChange);
@@ -134,6 +138,7 @@ final class WatchTable {
         if (byPath.isEmpty()) {
             return;
         }
+        boolean isHidden = tree.overlay().isHidden(path);
         if (before != null && after != null && before.getCzxid() == after.getCzxid()) {
             if (before.getMzxid() != after.getMzxid()) {
                 fire(
@@ -142,22 +147,33 @@ final class WatchTable {
                         after,
                         zxid,
                         DATA,
-                        (watcher, watched) -> watcher.maySee(watched, path, after, true));
+                        (watcher, watched) ->
+                                (!isHidden || watcher.owns(after)) && watcher.maySee(watched, path, after, true));
             }
             return;
         }
-        String above = TreePaths.parent(path);
-        Znode parent = requireNonNullElse(tree.find(above), TreePaths.UNWRITTEN);
         if (before != null) {
-            BiPredicate<Watcher, String> maySee = (watcher, watched) -> watcher.maySee(watched, path, before, false);
-            fire(DELETED, path, before, zxid, DATA | CHILDREN, maySee);
-            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN, maySee);
+            fireWithParent(tree, DELETED, path, before, zxid, watcher -> !isHidden || watcher.owns(before));
         }
         if (after != null) {
-            BiPredicate<Watcher, String> maySee = (watcher, watched) -> watcher.maySee(watched, path, after, false);
-            fire(CREATED, path, after, zxid, DATA, maySee);
-            fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN, maySee);
+            fireWithParent(tree, CREATED, path, after, zxid, watcher -> !isHidden || watcher.owns(after));
         }
+    }
+
+    /** To all sessions but its owner, a node that is hidden is deleted, and one that is shown again is created. */
+    void onVisibilityChanged(DataTree tree, String path, Znode node, long zxid) {
+        int event = tree.overlay().isHidden(path) ? DELETED : CREATED;
+        fireWithParent(tree, event, path, node, zxid, watcher -> !watcher.owns(node));
+    }
+
+    private void fireWithParent(
+            DataTree tree, int event, String path, Znode node, long zxid, Predicate<Watcher> isAffected) {
+        String above = TreePaths.parent(path);
+        Znode parent = requireNonNullElse(tree.find(above), TreePaths.UNWRITTEN);
+        BiPredicate<Watcher, String> maySee =
+                (watcher, watched) -> isAffected.test(watcher) && watcher.maySee(watched, path, node, false);
+        fire(event, path, node, zxid, event == DELETED ? DATA | CHILDREN : DATA, maySee);
+        fire(CHILDREN_CHANGED, above, parent, zxid, CHILDREN, maySee);
     }
 
     /** Notifies each connection once, however many of its watches match. */

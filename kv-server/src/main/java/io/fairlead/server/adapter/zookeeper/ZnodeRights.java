@@ -12,10 +12,14 @@ import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.server.adapter.zookeeper.ServiceScope.Level;
+import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.RegistryScope;
+import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a user's roles allow on paths, through permissions on znodes and on services. The tree plays no part, so a
@@ -44,8 +48,56 @@ record ZnodeRights(Rights rights, ServiceTree services) {
         if (rights.mayRead(keyOf(path)) || (path.equals(TreePaths.CONFIG) && isUser())) {
             return true;
         }
+        return isCovered(path, rights::mayRead);
+    }
+
+    private boolean mayReadAndWrite(KeyRange keys) {
+        return rights.mayRead(keys) && rights.mayWrite(keys);
+    }
+
+    /** Whether a permission on the service, group or namespace of a path counts as one on the path. */
+    private boolean isCovered(String path, Predicate<KeyRange> permission) {
         ServiceScope scope = services.scopeOf(path);
-        return scope != null && scope.level() != Level.ABOVE && rights.mayRead(scope.keys());
+        return (scope != null && scope.level() != Level.ABOVE && permission.test(scope.keys()))
+                || groupKeysCovering(path, permission) != null;
+    }
+
+    /**
+     * The instance keys of a chroot's group, if the user has a permission on the whole group and that covers the path;
+     * otherwise null. It must include the group's documents, because it covers Dubbo's configuration.
+     */
+    private @Nullable KeyRange groupKeysCovering(String path, Predicate<KeyRange> permission) {
+        RegistryScope scope = services.chrootScopeOf(path);
+        if (scope == null || !permission.test(scope.range())) {
+            return null;
+        }
+        DocumentScope documents = new DocumentScope(scope.namespace(), Optional.of(scope.group()), Optional.empty());
+        return permission.test(documents.range()) ? scope.range() : null;
+    }
+
+    /**
+     * Among the services of a chroot, a grant on the registry takes the place of ACLs. Dubbo gives every znode that it
+     * creates to its own user alone, also the parents that other applications need.
+     */
+    private boolean mayBypassAcls(String path) {
+        return isUser() && !rights.isAnonymous() && services.chrootScopeOf(path) != null;
+    }
+
+    /** Whether ACLs do not apply to the user's reads of a path. */
+    boolean readsDespiteAcl(String path) {
+        return mayBypassAcls(path) && (isCovered(path, rights::mayRead) || leadsToService(path));
+    }
+
+    /** Whether ACLs do not apply to a write of the user. */
+    boolean writesDespiteAcl(TreeWrite write) {
+        return write.getOpsList().stream()
+                .map(ZnodeRights::checkedPath)
+                .allMatch(path -> mayBypassAcls(path) && isCovered(path, this::mayReadAndWrite));
+    }
+
+    /** The number of a sequential node could complete the name of another service. */
+    private static String checkedPath(TreeOp op) {
+        return op.getSequential() ? TreePaths.parent(op.getPath()) : op.getPath();
     }
 
     /** Whether the user may know that a node exists: it is readable, or the ancestor of a readable path. */
@@ -98,8 +150,7 @@ record ZnodeRights(Rights rights, ServiceTree services) {
     }
 
     private boolean mayRegister(InstanceKey instance) {
-        KeyRange key = KeyRange.of(instance.storeKeyBytes());
-        return rights.mayRead(key) && rights.mayWrite(key);
+        return mayReadAndWrite(KeyRange.of(instance.storeKeyBytes()));
     }
 
     /** Whether a node that the user has written may become an instance. */
@@ -125,14 +176,7 @@ record ZnodeRights(Rights rights, ServiceTree services) {
     }
 
     boolean mayWrite(String path) {
-        if (rights.mayWrite(keyOf(path))) {
-            return true;
-        }
-        ServiceScope scope = services.scopeOf(path);
-        return scope != null
-                && scope.level() != Level.ABOVE
-                && rights.mayRead(scope.keys())
-                && rights.mayWrite(scope.keys());
+        return rights.mayWrite(keyOf(path)) || isCovered(path, this::mayReadAndWrite);
     }
 
     /** Adds what the store needs to know to authorize a write by more than the keys of its nodes. */
@@ -148,8 +192,11 @@ record ZnodeRights(Rights rights, ServiceTree services) {
     private TreeOp.Builder annotate(TreeOp op) {
         String path = op.getPath();
         TreeOp.Builder annotated = op.toBuilder().setMayBeAncestor(TreeWrites.createsEmptyOpenNode(op));
-        // The number of a sequential node could complete the name of another service.
-        ServiceScope scope = services.scopeOf(op.getSequential() ? TreePaths.parent(path) : path);
+        KeyRange group = groupKeysCovering(checkedPath(op), this::mayReadAndWrite);
+        if (group != null) {
+            return annotated.setServicePrefix(ByteString.copyFrom(group.from()));
+        }
+        ServiceScope scope = services.scopeOf(checkedPath(op));
         if (scope == null || (op.getSequential() && !services.isInstancePath(path))) {
             return annotated;
         }

@@ -103,8 +103,11 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, ServiceTree services, E
     }
 
     private CompletionStage<WebResponse> read(WebRequest request, String path, boolean listsChildren) {
-        TreeView tree = new TreeView(treeCache.loadedTree(), rights(request.caller()));
-        Znode node = TreeView.require(tree.find(path), Acls.READ, identities(request.caller()));
+        TreeView tree = new TreeView(treeCache.loadedTree(), rights(request.caller()), 0);
+        Znode node = TreeView.require(
+                tree.find(path),
+                Acls.READ,
+                tree.rights().readsDespiteAcl(path) ? List.of(Acls.ROOT) : identities(request.caller()));
         ObjectNode json = Json.MAPPER.createObjectNode().put("path", path);
         if (listsChildren) {
             String[] names = tree.childNames(path).toArray(String[]::new);
@@ -223,10 +226,15 @@ record ZnodeRoutes(Replica replica, TreeCache treeCache, ServiceTree services, E
 
     /** Executes all operations of a write, or none. */
     private CompletionStage<TreeWriteResult> execute(WebRequest request, TreeWrite.Builder write) {
+        Caller caller = request.caller();
+        ZnodeRights rights = rights(caller);
+        TreeWrite annotated = rights.annotate(write.build(), replica.featureLevel());
         TreeRequest.Builder command = TreeRequest.newBuilder()
-                .addAllIdentities(identities(request.caller()))
-                .addWrites(rights(request.caller()).annotate(write.build(), replica.featureLevel()));
-        return TreeOps.writeIfAllowed(replica, treeCache, request.caller(), command)
+                .addAllIdentities(rights.writesDespiteAcl(annotated) ? List.of(Acls.ROOT) : identities(caller))
+                .addWrites(annotated);
+        boolean deregisters = TreeOps.deregisters(annotated, treeCache.tree(), services);
+        return TreeOps.writeIfAllowed(
+                        replica, treeCache, deregisters ? replica.withoutRateLimit(caller) : caller, command)
                 .thenApply(results -> results.get(0));
     }
 

@@ -188,6 +188,20 @@ public final class ZooKeeperAdapter {
         @Override
         public void nodeChanged(String path, @Nullable Znode before, @Nullable Znode after, long zxid) {
             shared.watches().onNodeChanged(shared.treeCache().tree(), path, before, after, zxid);
+        }
+
+        @Override
+        public void visibilityChanged(String path, Znode node, long zxid) {
+            shared.watches().onVisibilityChanged(shared.treeCache().tree(), path, node, zxid);
+        }
+
+        @Override
+        public boolean outlastsSession(String path) {
+            return bridge.protects(path);
+        }
+
+        @Override
+        public void nodeWritten(String path) {
             if (services.mayBeServicePath(path)) {
                 haveServicesChanged = true;
             }

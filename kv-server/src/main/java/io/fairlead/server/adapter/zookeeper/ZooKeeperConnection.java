@@ -8,6 +8,7 @@ import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TreeWrite;
 import io.fairlead.kv.proto.TreeWriteResult;
+import io.fairlead.kv.tree.Acls;
 import io.fairlead.kv.tree.TreeException.Reason;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.kv.tree.TreeWrites;
@@ -88,6 +89,11 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
 
     private long lastSeenAsUser = openedAt;
 
+    /** What applies to a command as a whole. */
+    private record WriteKind(boolean lacksSpace, boolean deregisters, boolean bypassesAcls) {
+        static final WriteKind ORDINARY = new WriteKind(false, false, false);
+    }
+
     ZooKeeperConnection(
             ConnectionContext shared,
             Channel channel,
@@ -102,7 +108,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         stats = new ConnectionStats(shared.serverStats());
         replies = new ReplyWriter(channel, stats, shared.replica().memory(), credentials.address());
         queued = new RequestQueue(shared.replica().memory(), decoder, replies::disconnect);
-        reads = new ReadHandler(shared.treeCache(), shared.watches(), credentials, replies);
+        reads = new ReadHandler(shared.treeCache(), shared.watches(), credentials, replies, () -> session.id());
     }
 
     /** Starts to serve the channel. */
@@ -496,16 +502,17 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                     close();
                 });
             }
-            default -> reads.handle(xid, code, in, session.id());
+            default -> reads.handle(xid, code, in);
         }
     }
 
     /**
      * Proposes consecutive writes as one command. The store accepts or rejects a command as a whole, so an unauthorized
-     * write is sent alone, and while the store is full, deletions are not combined with writes that need space.
+     * write is sent alone, and only writes of the same {@link WriteKind} are combined.
      */
     private void writeBatch() {
         boolean isFull = !shared.replica().alarms().isEmpty();
+        WriteKind batchKind = WriteKind.ORDINARY;
         ZnodeRights rights = credentials.rights();
         List<WriteRequest> batch = new ArrayList<>();
         TreeRequest.Builder request = TreeRequest.newBuilder()
@@ -534,20 +541,29 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
             TreeWrite annotated =
                     rights.annotate(write.treeWrite(), shared.replica().featureLevel());
             boolean isAllowed = credentials.canWrite(annotated);
-            if (!batch.isEmpty() && (!isAllowed || (isFull && needsSpace(write) != needsSpace(batch.get(0))))) {
+            WriteKind kind = new WriteKind(
+                    isFull && TreeWrites.mayGrowStore(List.of(annotated)),
+                    TreeOps.deregisters(annotated, shared.treeCache().tree(), rights.services()),
+                    rights.writesDespiteAcl(annotated));
+            if (!batch.isEmpty() && (!isAllowed || !kind.equals(batchKind))) {
                 break;
             }
+            batchKind = kind;
             bytes += isAllowed ? frame.readableBytes() : BATCH_BYTES;
             batch.add(write);
             request.addWrites(annotated);
         }
+        if (batchKind.bypassesAcls) {
+            request.addIdentities(Acls.ROOT);
+        }
+        Caller caller = batch.size() > BURST_WRITES ? inBurstLane() : credentials;
         long before = shared.treeCache().zxid();
         long checkedBefore = checkedAuthRevision;
         await(
                 TreeOps.writeIfAllowed(
                                 shared.replica(),
                                 shared.treeCache(),
-                                batch.size() > BURST_WRITES ? inBurstLane() : credentials,
+                                batchKind.deregisters ? shared.replica().withoutRateLimit(caller) : caller,
                                 request)
                         .exceptionally(failure -> Collections.nCopies(
                                 batch.size(),
@@ -580,10 +596,6 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
                 return shared.burstLane();
             }
         };
-    }
-
-    private static boolean needsSpace(WriteRequest write) {
-        return TreeWrites.mayGrowStore(List.of(write.treeWrite()));
     }
 
     private void fail(Throwable cause) {

@@ -5,6 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
@@ -50,6 +53,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** Tests ZooKeeper permissions through Curator, with two teams, a read-only user and anonymous callers. */
 @Tag("extended")
@@ -321,7 +325,7 @@ class ZooKeeperTeamsTest {
         exact.create("/services/c-stock/closed", INSTANCE, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
         exact.create("/services/c-stock/open", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT);
 
-        eventually(() -> assertThat(fetchInstanceIds("c-stock")).containsExactlyInAnyOrder("rest", "open"));
+        eventually(() -> assertThat(fetchInstanceIds("c-stock")).containsExactlyInAnyOrder("rest", "open", "closed"));
         assertThat(broad.getChildren("/services/c-stock", false))
                 .containsExactlyInAnyOrder("intruder", "closed", "open");
         teams.deleteUser("exact");
@@ -329,16 +333,103 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
-    void instance_is_not_published_while_an_acl_hides_the_list_of_its_service() throws Exception {
+    void instance_with_a_closed_acl_is_published_and_its_znode_stays_closed() throws Exception {
         teams.addUser("hidden", "write service hidden");
         ZooKeeper zk = connectZooKeeper("hidden:hidden");
-        createZnode(zk, "/services/hidden", CreateMode.PERSISTENT);
-        zk.create("/services/hidden/1", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
-        eventually(() -> assertThat(fetchInstanceIds("hidden")).containsExactly("1"));
+        zk.create("/services/hidden", null, Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        zk.create("/services/hidden/1", INSTANCE, Ids.CREATOR_ALL_ACL, CreateMode.EPHEMERAL);
+        registerInstance("hidden", "rest");
 
-        zk.setACL("/services/hidden", Ids.CREATOR_ALL_ACL, -1);
+        eventually(() -> assertThat(fetchInstanceIds("hidden")).containsExactly("1", "rest"));
+        eventually(() -> assertThat(zk.getChildren("/services/hidden", false)).containsExactlyInAnyOrder("1", "rest"));
+        assertDenied(() -> connectZooKeeper("reader:reader").getData("/services/hidden/1", false, null));
+    }
 
-        eventually(() -> assertThat(fetchInstanceIds("hidden")).isEmpty());
+    @Test
+    void grants_on_the_registry_replace_acls_among_the_services_of_a_chroot() throws Exception {
+        teams.addUser("team", "write namespace shop")
+                .addUser("mate", "write namespace shop")
+                .addUser("viewer", "read namespace shop")
+                .addUser("services", "write service * shop")
+                .addUser("znodes", "write znode /fairlead/ns/shop");
+        String chroot = "/fairlead/ns/shop";
+        ZooKeeper team = connectZooKeeper("team:team");
+        for (String path : List.of("/dubbo", "/dubbo/config", "/services")) {
+            team.create(chroot + path, path.getBytes(UTF_8), Ids.CREATOR_ALL_ACL, CreateMode.PERSISTENT);
+        }
+        String config = chroot + "/dubbo/config";
+
+        connectZooKeeper("mate:mate").setData(config, INSTANCE, -1);
+        ZooKeeper viewer = connectZooKeeper("viewer:viewer");
+        assertThat(viewer.getData(config, false, null)).isEqualTo(INSTANCE);
+        assertThat(viewer.getACL(config, null))
+                .anyMatch(entry -> entry.getId().getId().equals("team:x"));
+        assertDenied(() -> viewer.setData(config, INSTANCE, -1));
+        ZooKeeper services = connectZooKeeper("services:services");
+        createZnode(services, chroot + "/services/cart", CreateMode.PERSISTENT);
+        assertDenied(() -> services.getData(config, false, null));
+        assertDenied(() -> connectZooKeeper("znodes:znodes").getData(config, false, null));
+        for (String path : List.of(chroot + "/other", chroot + "/dubbox", "/fairlead/ns/other", "/dubbo/config")) {
+            assertDenied(() -> team.create(path, INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.PERSISTENT));
+        }
+        assertDenied(() -> createZnode(team, chroot + "/dubbo", CreateMode.PERSISTENT_SEQUENTIAL));
+    }
+
+    @Test
+    void znode_that_does_not_become_an_instance_is_logged_with_the_cause() throws Exception {
+        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
+        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                lines.add(event.getFormattedMessage());
+            }
+        };
+        appender.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(RefusalLog.class);
+        logger.addAppender(appender);
+        try {
+            String url = URLEncoder.encode("dubbo://host_name/com.c.Stock?token=secret", UTF_8);
+            teams.sendAsRoot("POST", "/znodes/v1/dubbo/com.c.Stock/providers/" + URLEncoder.encode(url, UTF_8), "");
+            teams.sendAsRoot("POST", "/znodes/v1/services/logged/text", "text");
+            connectZooKeeper("broad:broad")
+                    .create("/services/logged/broad", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+
+            eventually(() -> assertThat(String.join("\n", lines))
+                    .contains(
+                            "is not an instance: path=/services/logged/text cause=its data is not JSON",
+                            "path=/services/logged/broad cause=its writer 'broad' may not write the service 'logged'",
+                            "com.c.Stock cause=the znode name is not a Dubbo provider URL")
+                    .doesNotContain("secret"));
+        } finally {
+            logger.detachAppender(appender);
+        }
+    }
+
+    @Test
+    void rate_limit_refuses_no_deregistration() throws Exception {
+        teams.addUser("busy", "write service busy");
+        ZooKeeper zk = connectZooKeeper("busy:busy");
+        createZnode(zk, "/services/busy", CreateMode.PERSISTENT);
+        for (int i = 0; i < 20; i++) {
+            zk.create("/services/busy/" + i, INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        }
+        eventually(() -> assertThat(fetchInstanceIds("busy")).hasSize(20));
+        String[] token = AuthFixture.bearerHeader(teams.createToken("busy", "busy"));
+        assertThat(putEtcdKeyAndGetStatus(
+                        "@sys/limits/user/busy", ByteString.copyFromUtf8("requests=1"), teams.rootHeader()))
+                .isEqualTo(200);
+        eventually(() -> assertThatThrownBy(() -> zk.exists("/services/busy", false))
+                .isInstanceOf(KeeperException.QuotaExceededException.class));
+
+        for (int i = 0; i < 8; i++) {
+            zk.delete("/services/busy/" + i, -1);
+            assertThat(http.send("DELETE", "/znodes/v1/services/busy/" + (i + 8), "", token)
+                            .status())
+                    .isEqualTo(204);
+        }
+        zk.close();
+
+        eventually(() -> assertThat(fetchInstanceIds("busy")).isEmpty());
     }
 
     @Test
