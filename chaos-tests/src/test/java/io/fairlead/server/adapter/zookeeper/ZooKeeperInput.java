@@ -8,6 +8,8 @@ import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreeEdit;
 import io.fairlead.kv.tree.TreeException;
+import io.fairlead.server.limits.LimitExceededException;
+import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.ServiceWeights;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -72,11 +74,14 @@ public final class ZooKeeperInput {
 
     private static byte @Nullable [] parseServiceNode(String path, byte[] data) {
         ServiceNodeCodec format = new ServiceNodeCodec("/services");
-        var unused = format.toInstance(
-                        path,
-                        Znode.newBuilder().setData(ByteString.copyFrom(data)).build())
-                .flatMap(instance ->
-                        format.toNode(instance, new ServiceNodeCodec.NodeFormat(ServiceWeights.UNSCALED, true)));
+        Instance instance;
+        try {
+            instance = format.toInstance(
+                    path, Znode.newBuilder().setData(ByteString.copyFrom(data)).build());
+        } catch (IllegalArgumentException | LimitExceededException e) {
+            return null; // The server logs that the znode is not an instance.
+        }
+        var unused = format.toNode(instance, new ServiceNodeCodec.NodeFormat(ServiceWeights.UNSCALED, true));
         return null;
     }
 }
