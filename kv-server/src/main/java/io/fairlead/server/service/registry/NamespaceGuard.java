@@ -39,6 +39,9 @@ final class NamespaceGuard {
     /** Instances that go missing up to this time are neither counted nor held. */
     private long releasedUntil = Long.MIN_VALUE;
 
+    /** Instances that became silent up to this time are not kept for their services. */
+    private long neededUntil = Long.MIN_VALUE;
+
     // The due removals of the present tick.
     private long oldestSignOfLife = Long.MAX_VALUE;
     private int dueAndCovered;
@@ -123,12 +126,20 @@ final class NamespaceGuard {
 
     /** Whether an instance that has been silent since a given time may be kept. */
     boolean mayKeep(long silentSince, long now) {
-        return rules.selfPreservation() && silentSince > releasedUntil && !isAtLimit(now);
+        return rules.selfPreservation()
+                && silentSince > Math.max(releasedUntil, neededUntil)
+                && now - silentSince < rules.maxDuration().toMillis()
+                && !isAtLimit(now);
     }
 
-    /** Whether more instances are lost than usually fail together, or a hold is active. */
+    /** Whether more instances are lost than usually fail together, or are held for that reason. */
     boolean suspectsNetwork() {
-        return hold != null || lost > rules.minInstances();
+        return (hold != null && !hold.isOnlyForServices()) || lost > rules.minInstances();
+    }
+
+    /** The number of processes that were removed within the window. */
+    int removedCount() {
+        return removed.size();
     }
 
     /** Sets how many instances are kept for their services. Any starts a hold, which limits their time. */
@@ -194,7 +205,7 @@ final class NamespaceGuard {
         }
         if (hold != null && hold.isOnlyForServices() && isAtLimit(now)) {
             hold = null;
-            releasedUntil = now; // The rest of the namespace stays protected.
+            neededUntil = now; // The namespace stays protected against removals.
         } else if (isAtLimit(now)) {
             // The hold stays published while its instances are removed, or the next leader would start another.
             if (dueAndCovered == 0 || isAtLimit(now - window)) {
@@ -206,7 +217,9 @@ final class NamespaceGuard {
         oldestSignOfLife = Long.MAX_VALUE;
         dueAndCovered = 0;
         // Released instances with a long timeout become due much later.
-        return isNeeded || !removed.isEmpty() || now - rules.maxDuration().toMillis() - window <= releasedUntil;
+        return isNeeded
+                || !removed.isEmpty()
+                || now - rules.maxDuration().toMillis() - window <= Math.max(releasedUntil, neededUntil);
     }
 
     private void count(

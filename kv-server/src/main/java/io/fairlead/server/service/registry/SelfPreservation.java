@@ -401,7 +401,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
 
         boolean holds(RegisteredInstance critical) {
             InstanceKey key = critical.instance().key();
-            noteDue(critical, now - criticalAt(critical));
+            noteDue(critical, now - criticalAt(critical)).isCheckDue = true;
             return holds(
                     dueChecks,
                     key,

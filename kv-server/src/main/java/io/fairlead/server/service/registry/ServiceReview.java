@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
@@ -33,6 +34,9 @@ record ServiceReview(
         long nanos,
         long window,
         int thresholdPercent) {
+
+    /** A fault that cuts off a larger namespace soon makes enough instances silent, so no more are checked. */
+    private static final int MAX_CHECKED_FOR_LATENESS = 1_000;
 
     /** A live instance that has registered recently. */
     private record Newcomer(RegisteredInstance record, long registeredAt, long aliveAt) {}
@@ -58,7 +62,7 @@ record ServiceReview(
             Timer timer = timerOf(one);
             if (timer.lateMillis() <= now) {
                 missing++;
-                if (timer.lateMillis() > now - window) {
+                if (isRecentlyLate(timer)) {
                     processes.add(processOf.applyAsLong(one));
                 }
             } else if (timer.renewedMillis() == Long.MIN_VALUE) {
@@ -85,6 +89,23 @@ record ServiceReview(
                 : 100L * (live + unconfirmed) >= required ? Capacity.UNCONFIRMED : Capacity.TOO_FEW;
         silent.values().forEach(one -> one.capacity = capacity);
         return processes.size();
+    }
+
+    /** Counts the processes that are late with a heartbeat in some services of a namespace. */
+    long countLate(String namespace, Predicate<ServiceKey> services) {
+        return snapshot.names()
+                .overlapping(List.of(InstanceKey.ofNamespace(namespace)))
+                .filter(services)
+                .flatMap(key -> snapshot.instances(key).stream())
+                .limit(MAX_CHECKED_FOR_LATENESS)
+                .filter(one -> one.instance().isAvailable() && isRecentlyLate(timerOf(one)))
+                .mapToLong(processOf)
+                .distinct()
+                .count();
+    }
+
+    private boolean isRecentlyLate(Timer timer) {
+        return timer.lateMillis() <= now && timer.lateMillis() > now - window;
     }
 
     /**

@@ -29,10 +29,14 @@ final class SilentInstance {
     long dueAt = Long.MIN_VALUE;
     /** Whether its lease has run out, and not only its heartbeat timeout. */
     boolean isLeaseDue;
+    /** Whether a check has been critical for long enough to remove it. */
+    boolean isCheckDue;
     /** When it was found silent, or was last offered. */
     long neededAt;
     /** Its service's state at the last review; null before the first. */
     @Nullable Capacity capacity;
+    /** Whether more instances than usually fail together have been silent or removed while it was silent. */
+    boolean isPartOfMassLoss;
     /** Why it is known to be gone; null if it may still be running. */
     @Nullable String releaseReason;
 

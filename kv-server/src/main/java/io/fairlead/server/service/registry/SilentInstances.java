@@ -138,7 +138,33 @@ final class SilentInstances {
             }
         }
         missingByNamespace.clear();
-        groups.forEach((key, group) -> missingByNamespace.merge(key.namespace(), group.missing, Integer::sum));
+        Map<String, List<SilentInstance>> unexplained = new TreeMap<>();
+        groups.forEach((key, group) -> {
+            missingByNamespace.merge(key.namespace(), group.missing, Integer::sum);
+            group.byId.values().stream()
+                    .filter(silent -> silent.isReviewed(review.now()) && silent.canBeOffered())
+                    .forEach(unexplained.computeIfAbsent(key.namespace(), any -> new ArrayList<>())::add);
+        });
+        unexplained.forEach((namespace, silent) -> lookForMassLoss(namespace, silent, review));
+    }
+
+    /**
+     * Instances that are cut off together time out one after another, so the first ones need the late instances of other
+     * services as evidence. Those may still turn out to refuse connections, so only silent ones count permanently.
+     */
+    private void lookForMassLoss(String namespace, List<SilentInstance> silent, ServiceReview review) {
+        long processes = silent.stream()
+                .mapToLong(one -> review.processOf().applyAsLong(one.record))
+                .distinct()
+                .limit(minInstances + 1L)
+                .count();
+        if (processes + guards.apply(namespace).removedCount() > minInstances) {
+            silent.forEach(one -> one.isPartOfMassLoss = true);
+        } else if (silent.stream()
+                .anyMatch(one -> one.capacity == Capacity.TOO_FEW && review.now() - one.since < one.timeoutMillis)) {
+            missingByNamespace.merge(
+                    namespace, (int) review.countLate(namespace, key -> !groups.containsKey(key)), Integer::sum);
+        }
     }
 
     /** Takes the present record of an instance. Returns false if there is nothing more to decide about it. */
@@ -151,6 +177,9 @@ final class SilentInstances {
         }
         silent.record = record;
         Instance instance = record.instance();
+        if (silent.isCheckDue && !silent.isLeaseDue && instance.checkStatus() != CheckStatus.CRITICAL) {
+            return false;
+        }
         LeaseTimers.Timer timer = record.lease() == 0 ? null : review.timers().find(record.lease());
         if (timer != null && timer.renewedMillis() > silent.since) {
             if (instance.isTtlOver()) {
@@ -180,6 +209,7 @@ final class SilentInstances {
                 && silent.canBeOffered()
                 && guard.mayKeep(silent.since, now)
                 && (silent.acceptsConnections()
+                        || silent.isPartOfMassLoss
                         || guard.suspectsNetwork()
                         || missingByNamespace.getOrDefault(namespace, 0) > minInstances);
     }
@@ -193,7 +223,8 @@ final class SilentInstances {
             return SilentState.OFFERED;
         }
         // An instance that stays registered without heartbeats must not count for ever.
-        boolean isRecent = now - silent.neededAt < window || silent.dueAt >= now - DUE_MILLIS;
+        boolean isRecent =
+                silent.isPartOfMassLoss || now - silent.neededAt < window || silent.dueAt >= now - DUE_MILLIS;
         boolean mayKeep = guards.apply(silent.record.instance().namespace()).mayKeep(silent.since, now);
         return silent.releaseReason == null && isRecent && mayKeep ? SilentState.WITHHELD : SilentState.NONE;
     }

@@ -112,6 +112,17 @@ class SelfPreservationTest {
             }
         }
 
+        void checkHeartbeatTimeout() {
+            Instance old = record.instance();
+            HeartbeatTimeout timeout = old.silence();
+            if (timeout != null && !timeout.isOver() && now >= expiry - ttl + timeout.afterMillis()) {
+                SilentState state = guard.stateAfterTimeout(record, timeout.afterMillis());
+                if (state != null) {
+                    update(old.silenced(old.withTimedOut(true), state));
+                }
+            }
+        }
+
         void update(Instance changed) {
             record = new RegisteredInstance(changed, record.lease(), snapshot.revision() + 1, id);
             store(record);
@@ -146,6 +157,20 @@ class SelfPreservationTest {
         return IntStream.range(0, size)
                 .mapToObj(i -> new Client(
                         new InstanceBuilder().service(name).host("h" + lastId).port(80), 30, 10))
+                .toList();
+    }
+
+    /** Instances that become unhealthy after 15 s without a heartbeat, and are removed after their TTL. */
+    private List<Client> serviceWithTimeout(String name, int size, int ttlSeconds) {
+        return IntStream.range(0, size)
+                .mapToObj(i -> new Client(
+                        new InstanceBuilder()
+                                .service(name)
+                                .host("h" + lastId)
+                                .port(80)
+                                .silence(new HeartbeatTimeout(15, false)),
+                        ttlSeconds,
+                        5))
                 .toList();
     }
 
@@ -204,6 +229,7 @@ class SelfPreservationTest {
                 client.update(decision.applyTo(client.record.instance()));
             }
             for (Client one : List.copyOf(clients.values())) {
+                one.checkHeartbeatTimeout();
                 if (one.expiry <= now && !(one.ttl == 0 ? guard.holds(one.record) : guard.suspendsExpiry(one.id))) {
                     one.remove();
                 }
@@ -451,6 +477,85 @@ class SelfPreservationTest {
         assertThat(runAndWatch(550, fleet)).isEqualTo(20);
     }
 
+    @Test
+    void later_network_failure_does_not_extend_the_time_for_which_an_instance_is_offered() {
+        List<Client> fleet = service("other", 20);
+        List<Client> frozen = service("frozen", 1);
+        frozen.get(0).port = Reachability.CONNECTED;
+        cut(frozen, 0, 1);
+        run(540);
+        cut(fleet, 0, 20);
+
+        assertThat(runAndWatch(80, frozen)).isEqualTo(1);
+        run(12);
+        assertThat(available(frozen)).isZero();
+    }
+
+    @Test
+    void hold_for_one_service_does_not_keep_a_dead_instance_of_another() {
+        service("other", 20);
+        List<Client> frozen = service("frozen", 1);
+        List<Client> dead = service("dead", 1);
+        frozen.get(0).port = Reachability.CONNECTED;
+        cut(frozen, 0, 1);
+        run(100);
+        cut(dead, 0, 1);
+
+        assertThat(run(32)).isEqualTo(21);
+        assertThat(available(frozen)).isEqualTo(1);
+    }
+
+    @Test
+    void small_service_stays_offered_after_the_others_that_were_cut_off_are_removed() {
+        List<Client> large = service("large", 100);
+        List<Client> small = service("small", 2);
+        run(100);
+        cut(large, 0, 4);
+        cut(small, 0, 2);
+
+        assertThat(runAndWatch(500, small)).isEqualTo(2);
+        assertThat(clients).hasSize(98);
+    }
+
+    @Test
+    void first_service_to_time_out_stays_offered_if_other_services_are_late() {
+        List<Client> first = serviceWithTimeout("first", 1, 9_000);
+        List<Client> others = serviceWithTimeout("others", 3, 9_000);
+        first.get(0).nextHeartbeat = 1_000;
+        others.forEach(one -> one.nextHeartbeat = 4_000);
+        run(20);
+        cut(first, 0, 1);
+        cut(others, 0, 3);
+
+        assertThat(runAndWatch(500, first)).isEqualTo(1);
+    }
+
+    @Test
+    void instances_with_a_heartbeat_timeout_are_offered_again_when_the_rest_dies_much_later() {
+        List<Client> orders = serviceWithTimeout("orders", 8, 9_000);
+        run(100);
+        cut(orders, 0, 4);
+        run(200);
+        assertThat(available(orders)).isEqualTo(4);
+
+        orders.subList(4, 8).forEach(one -> one.port = Reachability.REFUSED);
+        cut(orders, 4, 8);
+        run(18);
+
+        assertThat(available(orders.subList(0, 4))).isEqualTo(4);
+        assertThat(available(orders.subList(4, 8))).isZero();
+    }
+
+    @Test
+    void removal_that_is_due_after_the_maximum_duration_of_offering_is_still_held() {
+        List<Client> orders = serviceWithTimeout("orders", 6, 900);
+        run(100);
+        cut(orders, 0, 6);
+
+        assertThat(run(1_000)).isEqualTo(6);
+        assertThat(available(orders)).isZero();
+    }
+
     @ParameterizedTest
     @CsvSource({"3,UNKNOWN", "6,REFUSED"})
     void service_that_has_died_expires_on_time(int size, Reachability port) {
@@ -489,6 +594,25 @@ class SelfPreservationTest {
         orders.subList(0, 3).forEach(one -> one.setReachable(true));
 
         assertThat(run(11)).isEqualTo(10);
+        assertThat(available(orders)).isEqualTo(5);
+    }
+
+    @Test
+    void probed_instances_count_as_live_as_soon_as_they_pass_again() {
+        List<Client> orders = fleet(9, 0, 0);
+        cut(orders, 0, 9);
+        for (Client one : orders) {
+            Instance critical = one.record.instance();
+            one.update(critical.withEachCheck(check -> check.asUnreachable("timeout")).toBuilder()
+                    .silentState(SilentState.OFFERED)
+                    .build());
+        }
+        run(70);
+        assertThat(available(orders)).isEqualTo(9);
+
+        orders.subList(0, 5).forEach(one -> one.setReachable(true));
+
+        assertThat(run(1)).isEqualTo(9);
         assertThat(available(orders)).isEqualTo(5);
     }
 
