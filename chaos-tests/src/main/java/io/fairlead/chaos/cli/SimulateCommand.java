@@ -174,7 +174,7 @@ final class SimulateCommand implements Callable<Integer> {
     }
 
     private void runScenario(Scenario scenario) {
-        SimulationResult result = seeds.store().runSimulation(scenario, trace, totals.stepCoverage());
+        SimulationResult result = seeds.store().runSimulation(scenario, trace, totals);
         totals.add(result);
         if (result.failure().isPresent()) {
             reportFailure(scenario, result);

@@ -4,7 +4,6 @@ import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.Simulation;
 import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.join.JoinSimulation;
-import io.fairlead.chaos.join.StepCoverage;
 import io.fairlead.chaos.kv.StoreSimulation;
 import io.fairlead.chaos.operations.OperatorPlan;
 import io.fairlead.chaos.operations.OperatorSimulation;
@@ -41,15 +40,15 @@ enum StoreKind {
     }
 
     SimulationResult runSimulation(Scenario scenario, boolean echo) {
-        return runSimulation(scenario, echo, new StepCoverage());
+        return runSimulation(scenario, echo, new SimulationTotals());
     }
 
-    SimulationResult runSimulation(Scenario scenario, boolean echo, StepCoverage coverage) {
+    SimulationResult runSimulation(Scenario scenario, boolean echo, SimulationTotals totals) {
         return switch (this) {
             case MAP -> Simulation.run(scenario, echo);
             case KV -> StoreSimulation.run(scenario, echo);
-            case REGISTRY -> RegistrySimulation.run(scenario, echo);
-            case JOINS -> JoinSimulation.run(scenario, echo, coverage);
+            case REGISTRY -> RegistrySimulation.run(scenario, echo, totals::count);
+            case JOINS -> JoinSimulation.run(scenario, echo, totals.stepCoverage());
             case OPERATIONS -> OperatorSimulation.run(OperatorPlan.of(scenario.seed()), echo, (what, count) -> {});
             case SESSIONS -> SessionSimulation.run(scenario, echo);
         };

@@ -19,6 +19,10 @@ enum Api {
 
     /** The identity of a service instance. All APIs list the instance under {@code id}. */
     record Identity(String service, String id, String host, int port) {
+        String address() {
+            return host + ":" + port;
+        }
+
         String nativePath() {
             return SERVICES + service + "/instances/" + id.replace("#", "%23");
         }
@@ -43,7 +47,7 @@ enum Api {
             return request;
         }
         String target = switch (this) {
-            case NATIVE -> request.target() + "?namespace=" + namespace;
+            case NATIVE -> request.target() + (request.target().contains("?") ? "&" : "?") + "namespace=" + namespace;
             case NACOS -> request.target() + "&namespaceId=" + namespace;
             case EUREKA, CONSUL -> "/ns/" + namespace + request.target();
         };
@@ -94,6 +98,14 @@ enum Api {
                                 + ttlSeconds * 1000 + "\",\"preserved.ip.delete.timeout\":\""
                                 + removalTimeoutSeconds(ttlSeconds) * 1000 + "\"}");
         };
+    }
+
+    /** Registers an instance without heartbeats through the native API, with a TCP check that runs every second. */
+    static Request probedRegistrationRequest(Identity identity, int failures, int leaveAfterSeconds) {
+        String body = ("{'host':'%s','port':%s,'ttlSeconds':0,'check':{'kind':'tcp','intervalSeconds':1,"
+                        + "'timeoutSeconds':1,'failures':%s,'leaveAfterSeconds':%s}}")
+                .formatted(identity.host, identity.port, failures, leaveAfterSeconds);
+        return new Request("PUT", identity.nativePath(), body);
     }
 
     Request heartbeatRequest(Identity identity) {

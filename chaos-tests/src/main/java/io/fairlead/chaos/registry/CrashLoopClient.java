@@ -25,6 +25,8 @@ final class CrashLoopClient {
         api = random.chance(0.5) ? Api.NATIVE : Api.EUREKA;
         changesPort = random.chance(0.5);
         ttlSeconds = random.between(3, 6);
+        // A refused connection would show that an instance is dead, without any knowledge of its process.
+        clients.run().hosts().dropPacketsUntil(HOST, RunContext.NEVER);
     }
 
     void start() {
@@ -38,7 +40,7 @@ final class CrashLoopClient {
                 api.createInstanceIdentity(SERVICE, number, HOST, FIRST_PORT + (changesPort ? number : 0));
         HeartbeatChecker checker = new HeartbeatChecker(
                 clients,
-                identity.id(),
+                identity,
                 ttlSeconds,
                 0,
                 () -> isDetectableAsCrashLoop(number, startedAt) ? SERVICE : identity.id(),

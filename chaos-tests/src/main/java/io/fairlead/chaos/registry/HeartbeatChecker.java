@@ -4,6 +4,7 @@ import static io.fairlead.chaos.registry.RunContext.SECONDS;
 import static io.fairlead.chaos.registry.RunContext.formatTime;
 
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.Reachability;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     private final RunContext run;
     private final InstanceTracker instanceTracker;
     private final StabilityTracker stability;
+    private final Api.Identity identity;
     private final String id;
     private final long removalTimeout;
     private final long unhealthyTimeout;
@@ -27,6 +29,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     private long acknowledgedSentAt;
     private long lastPossibleRenewal;
     private long earlierTimeWithoutQuorum;
+    private long acceptedAt = -RunContext.NEVER;
     private int inFlight;
     private boolean hasRenewedLate;
 
@@ -37,7 +40,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
      */
     HeartbeatChecker(
             ClientContext clients,
-            String id,
+            Api.Identity identity,
             int removalSeconds,
             int unhealthySeconds,
             Supplier<String> process,
@@ -45,7 +48,8 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         run = clients.run();
         instanceTracker = clients.instanceTracker();
         stability = clients.stability();
-        this.id = id;
+        this.identity = identity;
+        id = identity.id();
         removalTimeout = removalSeconds * SECONDS;
         unhealthyTimeout = unhealthySeconds * SECONDS;
         this.process = process;
@@ -85,6 +89,11 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
     /** Whether the last heartbeat took effect within half of the TTL before {@code time}, and was not delayed past it. */
     boolean wasRenewedAt(long time) {
         return presentUntil - removalTimeout / 2 > time && inFlight == 0 && lastPossibleRenewal <= time;
+    }
+
+    /** Returns the latest time at which a request that was sent so far can renew the instance. */
+    long lastPossibleRenewal() {
+        return inFlight > 0 ? Math.max(lastPossibleRenewal, run.now()) : lastPossibleRenewal;
     }
 
     /** Records that the client is deregistering, so the instance no longer has to be present or healthy. */
@@ -130,6 +139,13 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
         } else if (now > presentUntil - removalTimeout / 2) {
             losses.recordMissing(process.get());
         }
+        if (record.isHeartbeatOverdue()) {
+            losses.recordSilent(acknowledgedSentAt
+                    + run.minDurationWithClockDrift(unhealthyTimeout == 0 ? removalTimeout : unhealthyTimeout));
+        }
+        if (run.hosts().connect(identity) == Reachability.CONNECTED) {
+            acceptedAt = now;
+        }
         if (inFlight > 0) {
             return;
         }
@@ -143,7 +159,8 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
                     id,
                     acknowledgedSentAt,
                     stability.failureDetectionDeadline(lastPossibleRenewal, removalTimeout),
-                    hasRenewedLate);
+                    hasRenewedLate,
+                    acceptedAt);
         }
     }
 

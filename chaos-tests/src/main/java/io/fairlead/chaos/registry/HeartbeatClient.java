@@ -63,12 +63,13 @@ final class HeartbeatClient implements Fleet.Application {
         OperatorSettings settings = new OperatorSettings(clients, identity);
         HeartbeatChecker checker = new HeartbeatChecker(
                 clients,
-                identity.id(),
+                identity,
                 api.removalTimeoutSeconds(ttlSeconds),
                 api.unhealthyTimeoutSeconds(ttlSeconds),
                 identity::id,
                 settings);
         clients.instanceTracker().addChecker(identity.id(), checker);
+        run.hosts().listen(identity);
         return new Incarnation(number, identity, checker, settings);
     }
 
@@ -98,19 +99,31 @@ final class HeartbeatClient implements Fleet.Application {
     @Override
     public void disconnectUntil(long time) {
         disconnectedUntil = time;
+        run.hosts().dropPacketsUntil(host, time);
     }
 
     private void performNextAction() {
         if (run.now() < disconnectedUntil) {
             run.scheduleUnlessStopped(disconnectedUntil - run.now(), this::performNextAction);
         } else if (random.chance(behavior.crashes)) {
-            run.scheduleUnlessStopped(
-                    random.between(1, 20) * SECONDS, () -> sendRegistrationOrHeartbeat(random.chance(0.5)));
+            crash();
         } else if (random.chance(behavior.deregisters)) {
             deregister();
         } else {
             sendRegistrationOrHeartbeat(random.chance(REREGISTERS));
         }
+    }
+
+    private void crash() {
+        long downtime = random.between(1, 20) * SECONDS;
+        run.hosts().close(current.identity);
+        if (random.chance(0.5)) {
+            run.hosts().dropPacketsUntil(host, run.now() + downtime);
+        }
+        run.scheduleUnlessStopped(downtime, () -> {
+            run.hosts().listen(current.identity);
+            sendRegistrationOrHeartbeat(random.chance(0.5));
+        });
     }
 
     private void sendRegistrationOrHeartbeat(boolean registers) {
@@ -150,6 +163,7 @@ final class HeartbeatClient implements Fleet.Application {
             } else {
                 // Continue under a new instance ID, because a delayed deregistration could still remove a new
                 // registration of the old ID. At feature level 1, that holds even after a successful response.
+                run.hosts().close(leaving.identity);
                 current = newIncarnation(leaving.number + 1);
             }
             start();

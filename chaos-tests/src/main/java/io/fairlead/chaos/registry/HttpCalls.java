@@ -26,7 +26,12 @@ import org.jspecify.annotations.Nullable;
 final class HttpCalls {
     private static final long TIMEOUT = 2_500 * MILLIS;
     private static final Pattern UNEXPECTED_FAILURE = Pattern.compile("internal error|java\\.\\w+\\.");
-    private static final RequestFields HEADERS = new FieldList(List.of(Map.entry("content-type", "application/json")));
+
+    /** The full format of Eureka waits for the times of heartbeats on a real timer, so lookups use the compact one. */
+    private static final RequestFields HEADERS = new FieldList(List.of(
+            Map.entry("content-type", "application/json"),
+            Map.entry("accept", "application/json"),
+            Map.entry("x-eureka-accept", "compact")));
 
     private final RunContext run;
     private final Servers servers;

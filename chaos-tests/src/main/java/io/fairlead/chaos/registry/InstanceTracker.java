@@ -2,7 +2,6 @@ package io.fairlead.chaos.registry;
 
 import static java.util.Objects.requireNonNull;
 
-import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.server.service.registry.Instance;
@@ -26,6 +25,7 @@ final class InstanceTracker {
     private final Map<String, ProbeChecker> probed = new HashMap<>();
     private final Map<String, Instance> records = new HashMap<>();
     private final Map<String, LossTracker> lossesByNamespace = new HashMap<>();
+    private Runnable revisionListener = () -> {};
     private long revision = 1;
 
     /** Checks the rules for one instance. */
@@ -49,9 +49,13 @@ final class InstanceTracker {
         checkers.put(id, checker);
     }
 
-    void addProbeChecker(String id, ProbeChecker checker) {
-        addChecker(id, checker);
+    void answerProbesWith(String id, ProbeChecker checker) {
         probed.put(id, checker);
+    }
+
+    /** Sets an action that runs after each revision that changes an instance. */
+    void setRevisionListener(Runnable listener) {
+        revisionListener = listener;
     }
 
     /** The committed record of an instance; null if there is none. */
@@ -61,16 +65,15 @@ final class InstanceTracker {
 
     /** Passes newly applied instance changes to their checkers. */
     void onEntriesApplied(KvStore store) {
-        if (store.featureLevel() >= FeatureLevel.ATOMIC_WRITES) {
-            run.onAtomicWritesEnabled();
-        }
+        run.onFeatureLevel(store.featureLevel());
         if (store.currentRevision() <= revision) {
             return;
         }
         List<Event> events = new ArrayList<>();
         revision = store.changes(InstanceKey.all(), revision + 1, false, events::add)
                 .revision();
-        for (Event event : events) {
+        for (int i = 0; i < events.size(); i++) {
+            Event event = events.get(i);
             String key = event.getKv().getKey().toStringUtf8();
             String id = key.substring(key.lastIndexOf('/') + 1);
             Instance after = event.getType() == Event.EventType.DELETE
@@ -79,6 +82,11 @@ final class InstanceTracker {
             Instance before = after == null ? records.remove(id) : records.put(id, after);
             run.cluster().trace().recordEvent(0, after == null ? "removed: " + id : "committed:", after);
             requireNonNull(checkers.get(id)).onCommitted(before, after);
+            if (i + 1 == events.size()
+                    || events.get(i + 1).getKv().getModRevision()
+                            != event.getKv().getModRevision()) {
+                revisionListener.run();
+            }
         }
     }
 

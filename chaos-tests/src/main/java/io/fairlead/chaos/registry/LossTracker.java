@@ -2,6 +2,7 @@ package io.fairlead.chaos.registry;
 
 import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
+import io.fairlead.kv.Feature;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -27,7 +28,8 @@ final class LossTracker {
     private final Map<String, Long> lostUntil = new HashMap<>();
     private long lastMassLoss = Long.MIN_VALUE;
     private long lastSeveralLosses = Long.MIN_VALUE;
-    private long firstDue = Long.MAX_VALUE / 2;
+    private long firstSilent = RunContext.NEVER;
+    private long firstDue = RunContext.NEVER;
 
     LossTracker(RunContext run, StabilityTracker stability) {
         this.run = run;
@@ -56,9 +58,20 @@ final class LossTracker {
         }
     }
 
-    /** Returns the earliest time at which self-preservation can reach its maximum duration. */
+    /** Records that an instance may have been silent, and thus kept for its service, since {@code time}. */
+    void recordSilent(long time) {
+        firstSilent = Math.min(firstSilent, time);
+    }
+
+    /**
+     * Returns the earliest time at which self-preservation can reach its maximum duration. That starts again when the
+     * first removal is due, unless a new leader has continued it before.
+     */
     long earliestLimit() {
-        return firstDue + run.minDurationWithClockDrift(MAX_DURATION);
+        boolean mayBeInherited =
+                run.supportsSince(Feature.SILENT_INSTANCES) <= run.now() && stability.stableSince() > firstSilent;
+        return (mayBeInherited ? Math.min(firstSilent, firstDue) : firstDue)
+                + run.minDurationWithClockDrift(MAX_DURATION);
     }
 
     /**
@@ -67,14 +80,17 @@ final class LossTracker {
      * @param deadline the time by which it is removed without self-preservation
      * @param renewedLate whether it has used most of its TTL between two heartbeats. If it is not the only loss, the
      *     leader may then wait one window for the heartbeats of others
+     * @param acceptedAt when its address last accepted connections. Its service may need it while it does
      */
-    void checkRemovalDeadline(String id, long deadSince, long deadline, boolean renewedLate) {
+    void checkRemovalDeadline(String id, long deadSince, long deadline, boolean renewedLate, long acceptedAt) {
         long wait = renewedLate && lastSeveralLosses >= deadSince ? run.maxDurationWithClockDrift(WINDOW) : 0;
         if (run.now() <= deadline + wait) {
             return;
         }
+        boolean mayBeNeeded =
+                acceptedAt + REACTION > run.now() && run.supportsSince(Feature.SILENT_INSTANCES) <= run.now();
         // A new leader that continues self-preservation also keeps the instances that it finds missing.
-        if (lastMassLoss < deadSince && !mayHaveBeenInherited(deadSince)) {
+        if (lastMassLoss < deadSince && !mayHaveBeenInherited(deadSince) && !mayBeNeeded) {
             report(Rule.R3, id + " is still registered, although its namespace has lost few instances", deadSince);
         } else if (run.now() > deadline + run.maxDurationWithClockDrift(WINDOW + MAX_DURATION)) {
             report(Rule.R11, id + " is still registered", deadSince);

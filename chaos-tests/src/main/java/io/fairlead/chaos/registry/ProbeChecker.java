@@ -1,11 +1,13 @@
 package io.fairlead.chaos.registry;
 
+import static io.fairlead.chaos.registry.RunContext.NEVER;
 import static io.fairlead.chaos.registry.RunContext.SECONDS;
 import static io.fairlead.chaos.registry.RunContext.formatTime;
 
 import io.fairlead.server.service.healthcheck.ProbeResult;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.Reachability;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -20,15 +22,13 @@ final class ProbeChecker implements InstanceTracker.Checker {
     static final long TIMEOUT = SECONDS;
 
     /** The interval and the timeout. */
-    private static final long PER_PROBE = SECONDS + TIMEOUT;
+    static final long PER_PROBE = SECONDS + TIMEOUT;
 
     /** The time until other members take over the probes of a failed member, whose lease must expire first. */
-    private static final long TAKEOVER = 4 * SECONDS;
+    static final long TAKEOVER = 4 * SECONDS;
 
     /** The time in which the other members confirm a failure, and the leader decides on the removal. */
     private static final long CONFIRMATION = PER_PROBE + 3 * SECONDS;
-
-    private static final long NEVER = Long.MAX_VALUE / 2;
 
     private final RunContext run;
     private final InstanceTracker instanceTracker;
@@ -63,6 +63,11 @@ final class ProbeChecker implements InstanceTracker.Checker {
         this.leaveAfter = leaveAfter;
     }
 
+    /** Whether the check of a record is not critical. */
+    static boolean passes(Instance record) {
+        return record.checks().get(0).status() != CheckStatus.CRITICAL;
+    }
+
     void setReachable(boolean reachable) {
         isReachable = reachable;
         changedAt = run.now();
@@ -73,7 +78,7 @@ final class ProbeChecker implements InstanceTracker.Checker {
     }
 
     /** Answers a probe. A failure ends with its position in the streak, so a record shows what its writer had seen. */
-    ProbeResult probe(String process, boolean isMemberCutOff) {
+    ProbeResult probe(String process, boolean isMemberCutOff, Reachability reachability) {
         long now = run.now();
         if (isReachable && !isMemberCutOff) {
             streaksByProcess.remove(process);
@@ -88,7 +93,7 @@ final class ProbeChecker implements InstanceTracker.Checker {
         if (!isReachable) {
             lastRealFailure = now;
         }
-        return new ProbeResult(CheckStatus.CRITICAL, "unreachable", " #" + streak.count);
+        return new ProbeResult(CheckStatus.CRITICAL, "unreachable", " #" + streak.count, reachability);
     }
 
     @Override
@@ -97,10 +102,10 @@ final class ProbeChecker implements InstanceTracker.Checker {
             registeredAt = run.now();
         } else if (after == null) {
             checkRemoval();
-        } else if (before.healthy() && !after.healthy()) {
+        } else if (passes(before) && !passes(after)) {
             checkMark(before.checks().get(0).output(), after.checks().get(0).output());
         }
-        if (after == null || after.healthy()) {
+        if (after == null || passes(after)) {
             criticalSince = NEVER;
         } else if (criticalSince == NEVER) {
             criticalSince = run.now();
@@ -149,9 +154,10 @@ final class ProbeChecker implements InstanceTracker.Checker {
             return;
         }
         LossTracker losses = instanceTracker.lossesOf(record.namespace());
+        losses.recordSilent(criticalSince);
         if (lastEvidence >= criticalSince) {
             losses.recordDue(id, lastEvidence);
-        } else if (!record.healthy()) {
+        } else if (!passes(record)) {
             losses.recordMissing(id);
         }
         long since = Math.max(changedAt, registeredAt);
@@ -160,14 +166,15 @@ final class ProbeChecker implements InstanceTracker.Checker {
             if (run.now() > deadline(Math.max(since, criticalSince), PER_PROBE)) {
                 report(Rule.R4, "is still unhealthy");
             }
-        } else if (record.healthy() && run.now() > deadline(since, untilMarked)) {
+        } else if (passes(record) && run.now() > deadline(since, untilMarked)) {
             report(Rule.R4, "is still healthy");
         } else {
             losses.checkRemovalDeadline(
                     id,
                     Math.min(since, criticalSince),
                     deadline(since, untilMarked + leaveAfter + CONFIRMATION),
-                    false);
+                    false,
+                    -NEVER);
         }
     }
 
@@ -178,6 +185,6 @@ final class ProbeChecker implements InstanceTracker.Checker {
     @Override
     public boolean isAwaitingFailureDetection() {
         Instance record = instanceTracker.committedRecord(id);
-        return record != null && !(isReachable && record.healthy());
+        return record != null && !(isReachable && passes(record));
     }
 }

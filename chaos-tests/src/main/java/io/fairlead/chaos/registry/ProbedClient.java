@@ -9,6 +9,7 @@ import io.fairlead.chaos.sim.Randomness;
 final class ProbedClient implements Fleet.Application {
     private final ClientContext clients;
     private final RunContext run;
+    private final Api.Identity identity;
     private final String id;
     private final Request registration;
     private final ProbeChecker checker;
@@ -16,14 +17,14 @@ final class ProbedClient implements Fleet.Application {
     ProbedClient(ClientContext clients, String namespace, int number, int failures, int leaveAfterSeconds) {
         this.clients = clients;
         run = clients.run();
-        Api.Identity identity = Api.NATIVE.createInstanceIdentity("probed" + number, 0, "10.0.2." + number, 80);
+        identity = Api.NATIVE.createInstanceIdentity("probed" + number, 0, "10.0.2." + number, 80);
         id = identity.id();
-        String body = ("{'host':'%s','port':%s,'ttlSeconds':0,'check':{'kind':'tcp','intervalSeconds':1,"
-                        + "'timeoutSeconds':1,'failures':%s,'leaveAfterSeconds':%s}}")
-                .formatted(identity.host(), identity.port(), failures, leaveAfterSeconds);
-        registration = Api.NATIVE.inNamespace(namespace, new Request("PUT", identity.nativePath(), body));
+        registration =
+                Api.NATIVE.inNamespace(namespace, Api.probedRegistrationRequest(identity, failures, leaveAfterSeconds));
         checker = new ProbeChecker(clients, id, failures, leaveAfterSeconds * SECONDS);
-        clients.instanceTracker().addProbeChecker(id, checker);
+        clients.instanceTracker().addChecker(id, checker);
+        clients.instanceTracker().answerProbesWith(id, checker);
+        run.hosts().listen(identity);
     }
 
     @Override
@@ -44,15 +45,26 @@ final class ProbedClient implements Fleet.Application {
     void failRepeatedly(Randomness random) {
         run.scheduleUnlessStopped(random.between(500, 8_000) * MILLIS, () -> {
             long duration = random.between(500, 12_000) * MILLIS;
-            disconnectUntil(run.now() + duration);
+            if (random.chance(0.5)) {
+                disconnectUntil(run.now() + duration);
+            } else {
+                run.hosts().close(identity);
+                failUntil(run.now() + duration);
+            }
             run.scheduleUnlessStopped(duration, () -> failRepeatedly(random));
         });
     }
 
     @Override
     public void disconnectUntil(long time) {
+        run.hosts().dropPacketsUntil(identity.host(), time);
+        failUntil(time);
+    }
+
+    private void failUntil(long time) {
         checker.setReachable(false);
         run.scheduleUnlessStopped(time - run.now(), () -> {
+            run.hosts().listen(identity);
             checker.setReachable(true);
             if (clients.instanceTracker().committedRecord(id) == null) {
                 start();

@@ -13,12 +13,14 @@ import io.fairlead.chaos.sim.Randomness;
 import io.fairlead.chaos.workload.Subject;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.server.RegistryRules;
+import io.fairlead.server.limits.WorkerPools;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.ObjLongConsumer;
 
 /** Runs scenarios with the service registry. {@link Rule} lists what is checked. <b>Threads:</b> any. */
 public final class RegistrySimulation {
@@ -63,12 +65,15 @@ public final class RegistrySimulation {
         Randomness random = Randomness.of(seed, "registry scenario");
         Set<FaultKind> kinds = chooseFaultKinds(baseScenario, random);
         int voters = random.pick(List.of(1, 3, 3, 3, 3, 3, 3, 3, 3, 3, 3, 5));
-        long duration = random.between(25, 40) * SECONDS;
-        List<Fault> faults = FaultPlan.draw(seed, kinds, duration / STRETCH).faults().stream()
+        boolean isDeployment = Deployment.kindOf(seed).isPresent();
+        long duration = (isDeployment ? random.between(22, 32) : random.between(25, 40)) * SECONDS;
+        // The time limit for offering a dead instance applies only after a TTL without faults.
+        int stretch = isDeployment ? STRETCH * random.pick(List.of(1, 2, 4)) : STRETCH;
+        List<Fault> faults = FaultPlan.draw(seed, kinds, duration / stretch).faults().stream()
                 .map(fault -> new Fault(
                         fault.number(),
                         fault.kind(),
-                        fault.at() * STRETCH,
+                        fault.at() * stretch,
                         fault.kind().sort() == FaultKind.Sort.WHOLE_RUN
                                 ? duration
                                 : Randomness.of(fault.choice(), "duration").logUniform(200 * MILLIS, 6 * SECONDS),
@@ -128,13 +133,18 @@ public final class RegistrySimulation {
 
     /** Runs a {@linkplain #generateScenario scenario}; {@code echo} prints everything that happens. */
     public static SimulationResult run(Scenario scenario, boolean echo) {
+        return run(scenario, echo, (what, times) -> {});
+    }
+
+    /** Runs a scenario, and reports its deployment and the cases that the rules about it have checked to {@code counts}. */
+    public static SimulationResult run(Scenario scenario, boolean echo, ObjLongConsumer<String> counts) {
         try (Servers servers = new Servers(scenario.seed(), RegistryRules.DEFAULTS.overrideRetention())) {
-            return Simulation.run(
+            return WorkerPools.withInlineRendering(() -> Simulation.run(
                     scenario,
                     new Subject<>(
                             servers::openStoreAndScheduleServer,
-                            cluster -> new RegistryWorkload(scenario, cluster, servers)),
-                    echo);
+                            cluster -> new RegistryWorkload(scenario, cluster, servers, counts)),
+                    echo));
         } catch (IOException e) {
             throw new UncheckedIOException("cannot create or delete the directory for the stores", e);
         }

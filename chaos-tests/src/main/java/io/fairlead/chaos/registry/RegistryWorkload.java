@@ -17,10 +17,13 @@ import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.server.replica.Caller;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Creates and starts the random clients of a registry simulation. At the end all instances stop at once, and must be
- * removed when self-preservation ends.
+ * Creates and starts the clients of a registry simulation. Three of four seeds run a {@link Deployment}. The others run
+ * single instances, locks, transactions and an operator. At their end all instances stop at once, and must be removed
+ * when self-preservation ends.
  */
 final class RegistryWorkload implements Workload<KvResult> {
     static final String FLEET_NAMESPACE = "prod";
@@ -36,23 +39,42 @@ final class RegistryWorkload implements Workload<KvResult> {
     private final LockContenders locks;
     private final SelfPreservationOperator operator;
     private final int featureLevel;
+    private @Nullable Callers callers;
 
-    RegistryWorkload(Scenario scenario, SimCluster<KvResult> cluster, Servers servers) {
+    RegistryWorkload(Scenario scenario, SimCluster<KvResult> cluster, Servers servers, ObjLongConsumer<String> counts) {
         this.servers = servers;
         duration = scenario.faultyTime();
         run = new RunContext(cluster, scenario.maxDrift());
+        run.sendCountsTo(counts);
         random = run.newRandomStream("registry workload");
         StabilityTracker stability = new StabilityTracker(run, scenario.plan().faults());
         clients =
                 new ClientContext(run, new HttpCalls(run, servers, ""), new InstanceTracker(run, stability), stability);
         operator = new SelfPreservationOperator(clients);
-        featureLevel = random.chance(0.2) ? FeatureLevel.ATOMIC_WRITES : FeatureLevel.SUPPORTED;
+        featureLevel = random.chance(0.2)
+                ? random.between(FeatureLevel.ATOMIC_WRITES, FeatureLevel.SUPPORTED - 1)
+                : FeatureLevel.SUPPORTED;
         locks = new LockContenders(clients);
         servers.attachToRun(run, clients.instanceTracker());
     }
 
     @Override
     public void start() {
+        operator.start();
+        run.count("runs at feature level " + featureLevel);
+        Deployment.kindOf(run.cluster().seed()).ifPresentOrElse(this::startDeployment, this::startSingleInstances);
+        checkDeadlines();
+    }
+
+    private void startDeployment(Deployment.Kind kind) {
+        Deployment deployment = new Deployment(clients, kind);
+        deployment.start();
+        callers = new Callers(clients, deployment.processes());
+        callers.start();
+        run.scheduleUnlessStopped(random.chance(0.1) ? random.below(duration) : 0, () -> raiseFeatureLevel(() -> {}));
+    }
+
+    private void startSingleInstances() {
         double mortality = random.pick(List.of(0.0, 0.02, 0.1));
         for (int number = random.between(4, 8); number > 0; number--) {
             instances.add(new HeartbeatClient(
@@ -68,7 +90,6 @@ final class RegistryWorkload implements Workload<KvResult> {
         if (random.chance(0.6)) {
             startFleets();
         }
-        operator.start();
         if (random.chance(0.4)) {
             new CrashLoopClient(clients).start();
         }
@@ -78,8 +99,8 @@ final class RegistryWorkload implements Workload<KvResult> {
                 instances.forEach(instance -> instance.disconnectUntil(end));
             });
         }
-        run.scheduleUnlessStopped(random.chance(0.25) ? random.below(duration) : 0, this::raiseFeatureLevel);
-        checkDeadlines();
+        run.scheduleUnlessStopped(
+                random.chance(0.25) ? random.below(duration) : 0, () -> raiseFeatureLevel(this::startAtomicClients));
     }
 
     /** Cuts off many applications in one namespace, and at about the same time too few for self-preservation in another. */
@@ -99,18 +120,22 @@ final class RegistryWorkload implements Workload<KvResult> {
         run.schedule(random.between(3, 25) * SECONDS, () -> run.failProbesOf(0));
     }
 
-    /** Raises the feature level, and then starts the clients and faults that rely on the guarantees of level 2. */
-    private void raiseFeatureLevel() {
+    /** Starts the clients and faults that rely on the guarantees of feature level 2. */
+    private void startAtomicClients() {
+        changeOperatorSetting();
+        locks.start();
+        new TransactionClient(clients).start();
+        if (random.chance(0.4) && featureLevel > FeatureLevel.ATOMIC_WRITES) {
+            new LockDelayClient(clients).start();
+        }
+        if (random.chance(0.5) && run.cluster().initialVoterCount() > 1) {
+            run.scheduleUnlessStopped(random.between(4, 15) * SECONDS, this::failProbesOfOneMember);
+        }
+    }
+
+    private void raiseFeatureLevel(Runnable then) {
         if (run.hasAtomicWrites()) {
-            changeOperatorSetting();
-            locks.start();
-            new TransactionClient(clients).start();
-            if (random.chance(0.4) && featureLevel == FeatureLevel.SUPPORTED) {
-                new LockDelayClient(clients).start();
-            }
-            if (random.chance(0.5) && run.cluster().initialVoterCount() > 1) {
-                run.scheduleUnlessStopped(random.between(4, 15) * SECONDS, this::failProbesOfOneMember);
-            }
+            then.run();
             return;
         }
         List<SimulatedServer> running = servers.runningServers();
@@ -119,7 +144,7 @@ final class RegistryWorkload implements Workload<KvResult> {
                     RaiseFeatureLevelRequest.newBuilder().setLevel(featureLevel).build();
             var unused = random.pick(running).replica().write(Caller.SERVER, KvCommand.Kind.RAISE_FEATURE_LEVEL, raise);
         }
-        run.scheduleUnlessStopped(300 * MILLIS, this::raiseFeatureLevel);
+        run.scheduleUnlessStopped(300 * MILLIS, () -> raiseFeatureLevel(then));
     }
 
     private void changeOperatorSetting() {
@@ -130,6 +155,9 @@ final class RegistryWorkload implements Workload<KvResult> {
     private void checkDeadlines() {
         clients.stability().updateStableSince();
         clients.instanceTracker().checkDeadlines();
+        if (callers != null) {
+            callers.checkCommittedState();
+        }
         servers.runningServers().forEach(SimulatedServer::checkpointLeasesIfStopping);
         run.schedule(CHECK_INTERVAL, this::checkDeadlines);
     }

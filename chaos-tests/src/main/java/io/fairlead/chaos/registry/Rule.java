@@ -15,7 +15,9 @@ enum Rule {
     R10("self-preservation keeps instances that are cut off together"),
     R11("self-preservation ends at its maximum duration"),
     R12("an instance that a member can reach is not removed"),
-    R13("the whole lock delay follows the release of a lock");
+    R13("the whole lock delay follows the release of a lock"),
+    R14("a dead instance is not offered to callers that do not need it"),
+    R15("a service whose instances are alive but cut off is not emptied");
 
     private final String text;
 

@@ -3,22 +3,36 @@ package io.fairlead.chaos.registry;
 import io.fairlead.chaos.cluster.SimCluster;
 import io.fairlead.chaos.invariant.SafetyViolation;
 import io.fairlead.chaos.sim.Randomness;
+import io.fairlead.kv.Feature;
+import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.KvResult;
 import io.fairlead.raft.spi.Worker;
 import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 
 /** The context that all clients of one run share: virtual time, random numbers and violation reporting. */
 final class RunContext {
     static final long MILLIS = 1_000_000;
     static final long SECONDS = 1_000 * MILLIS;
 
+    /** A time after every run, to which durations can be added. */
+    static final long NEVER = Long.MAX_VALUE / 2;
+
     private static final long LABEL = 14;
 
     private final SimCluster<KvResult> cluster;
     private final double maxDrift;
+    private final Hosts hosts = new Hosts(this);
+
+    /** When each feature level was first committed. */
+    private final NavigableMap<Integer, Long> levels = new TreeMap<>();
+
     private boolean isStopped;
     private long memberWithoutProbes;
-    private long atomicWritesSince = Long.MAX_VALUE;
+    private ObjLongConsumer<String> counts = (what, times) -> {};
 
     RunContext(SimCluster<KvResult> cluster, double maxDrift) {
         this.cluster = cluster;
@@ -27,6 +41,19 @@ final class RunContext {
 
     SimCluster<KvResult> cluster() {
         return cluster;
+    }
+
+    Hosts hosts() {
+        return hosts;
+    }
+
+    void sendCountsTo(ObjLongConsumer<String> consumer) {
+        counts = consumer;
+    }
+
+    /** Counts an event, or a case that a rule has checked, for the totals of many runs. */
+    void count(String what) {
+        counts.accept(what, 1);
     }
 
     long now() {
@@ -74,11 +101,23 @@ final class RunContext {
     }
 
     boolean hasAtomicWritesSince(long time) {
-        return atomicWritesSince <= time;
+        return levelSince(FeatureLevel.ATOMIC_WRITES) <= time;
     }
 
-    void onAtomicWritesEnabled() {
-        atomicWritesSince = Math.min(atomicWritesSince, now());
+    /** Returns when the level of a feature was committed; {@link #NEVER} until then. */
+    long supportsSince(Feature feature) {
+        return levelSince(feature.level());
+    }
+
+    private long levelSince(int level) {
+        Map.Entry<Integer, Long> reached = levels.ceilingEntry(level);
+        return reached == null ? NEVER : reached.getValue();
+    }
+
+    void onFeatureLevel(int level) {
+        if (levelSince(level) == NEVER) {
+            levels.put(level, now());
+        }
     }
 
     /**

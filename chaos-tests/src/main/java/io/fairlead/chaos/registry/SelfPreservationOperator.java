@@ -3,12 +3,13 @@ package io.fairlead.chaos.registry;
 import static io.fairlead.chaos.registry.RunContext.SECONDS;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.kv.Feature;
 import java.util.HashMap;
 import java.util.Map;
 
 /** Polls the state of self-preservation, and checks that leader changes do not restart its maximum duration. */
 final class SelfPreservationOperator {
-    private static final String PATH = "/registry/v1/brake";
+    static final String PATH = "/registry/v1/brake";
 
     /** The time that publishing the state may take, and that each fault or leader change may add. */
     private static final long SLACK = 3 * SECONDS;
@@ -17,7 +18,7 @@ final class SelfPreservationOperator {
     private Map<String, Start> active = Map.of();
     private boolean isEnding;
 
-    private record Start(long stableTime, int disruptions) {}
+    private record Start(long stableTime, int disruptions, long sinceMillis, boolean isRestart) {}
 
     SelfPreservationOperator(ClientContext clients) {
         this.clients = clients;
@@ -40,7 +41,6 @@ final class SelfPreservationOperator {
             return;
         }
         StabilityTracker stability = clients.stability();
-        Start now = new Start(stability.stableTime(), stability.disruptions());
         Map<String, Start> current = new HashMap<>();
         for (JsonNode state : response.json().path("namespaces")) {
             String namespace = state.path("namespace").asText();
@@ -51,7 +51,15 @@ final class SelfPreservationOperator {
                             && !clients.run().isStopped()
                     ? namespace
                     : namespace + state.path("sinceMillis");
+            long since = state.path("sinceMillis").asLong();
+            Start now = new Start(stability.stableTime(), stability.disruptions(), since, false);
             Start start = active.getOrDefault(period, now);
+            // The time starts again once, if instances are kept for their services before their removal is due.
+            if (start.sinceMillis != since
+                    && !start.isRestart
+                    && clients.run().supportsSince(Feature.SILENT_INSTANCES) != RunContext.NEVER) {
+                start = new Start(now.stableTime, now.disruptions, since, true);
+            }
             current.put(period, start);
             long duration = now.stableTime - start.stableTime;
             // The state stays published for up to one window while the instances are removed.

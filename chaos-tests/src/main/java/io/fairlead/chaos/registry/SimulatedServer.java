@@ -35,7 +35,9 @@ import io.fairlead.server.service.configcenter.ConfigCenter;
 import io.fairlead.server.service.healthcheck.ProbeResult;
 import io.fairlead.server.service.healthcheck.RegistryServices;
 import io.fairlead.server.service.healthcheck.TaskStatistics;
+import io.fairlead.server.service.registry.CheckSpec;
 import io.fairlead.server.service.registry.Instance;
+import io.fairlead.server.service.registry.Reachability;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.SelfPreservation;
 import io.fairlead.server.service.secrets.KeyFile;
@@ -119,7 +121,7 @@ final class SimulatedServer {
                 MIN_TTL_SECONDS,
                 rules,
                 selfPreservation,
-                (instance, check) -> simulateHealthProbe(instance, run.failsProbesOf(member.id())),
+                (instance, check) -> simulateProbe(run, instance, check),
                 TaskStatistics.ofProbes());
         addRoutes(services.registry(), services.worker(), tokens, clock);
     }
@@ -145,11 +147,28 @@ final class SimulatedServer {
         return worker;
     }
 
-    private CompletionStage<ProbeResult> simulateHealthProbe(Instance instance, boolean isCutOff) {
-        ProbeResult outcome =
-                instanceTracker.probeCheckerOf(instance.id()).probe(member.id() + "/" + member.processRun(), isCutOff);
+    /** Answers a probe of an instance's own check, or the leader's connection test. */
+    private CompletionStage<ProbeResult> simulateProbe(RunContext run, Instance instance, CheckSpec spec) {
+        boolean isCutOff = run.failsProbesOf(member.id());
+        Reachability reachability =
+                isCutOff ? Reachability.UNKNOWN : run.hosts().connect(instance.host(), instance.primaryPort());
+        ProbeResult outcome;
+        if (instance.checks().stream().anyMatch(check -> check.definition().equals(spec))) {
+            outcome = instanceTracker
+                    .probeCheckerOf(instance.id())
+                    .probe(member.id() + "/" + member.processRun(), isCutOff, reachability);
+        } else {
+            outcome = reachability == Reachability.CONNECTED
+                    ? ProbeResult.passing("connected")
+                    : ProbeResult.notConnected("not connected", reachability);
+        }
+        // Without a response, an attempt mostly lasts until its timeout. A router can end it earlier.
+        long timeout = spec.timeoutMillis() * RunContext.MILLIS;
+        long delay = reachability == Reachability.UNKNOWN && random.chance(0.7)
+                ? timeout
+                : random.logUniform(RunContext.MILLIS, timeout);
         CompletableFuture<ProbeResult> result = new CompletableFuture<>();
-        eventLoop.schedule(random.logUniform(RunContext.MILLIS, ProbeChecker.TIMEOUT), () -> result.complete(outcome));
+        eventLoop.schedule(delay, () -> result.complete(outcome));
         return result;
     }
 

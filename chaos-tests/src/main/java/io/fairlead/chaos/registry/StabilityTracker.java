@@ -118,15 +118,16 @@ final class StabilityTracker {
         return stableSince;
     }
 
-    /**
-     * Returns the time by which a timeout that began at {@code start} must have taken effect. A new leader may restart
-     * the timeout.
-     */
+    /** Returns the time by which a timeout that began at {@code start} must have taken effect. */
     long failureDetectionDeadline(long start, long timeout) {
+        return timeoutEnd(start, timeout) + SLACK;
+    }
+
+    /** Returns the latest end of a timeout that began at {@code start}. A new leader may restart the timeout. */
+    long timeoutEnd(long start, long timeout) {
         long grace = run.cluster().config().electionTimeout().toNanos() * 9 / 8;
         return Math.max(
-                        start + run.maxDurationWithClockDrift(timeout),
-                        stableSince + run.maxDurationWithClockDrift(timeout + grace))
-                + SLACK;
+                start + run.maxDurationWithClockDrift(timeout),
+                stableSince + run.maxDurationWithClockDrift(timeout + grace));
     }
 }

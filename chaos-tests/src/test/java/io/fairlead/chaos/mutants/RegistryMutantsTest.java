@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The simulation of the registry finds the bugs in {@code registry.bugs}, each through a rule that its {@code breaks} line names. {@code -Dbug=REGEX} selects bugs. */
 @Tag("extended")
 class RegistryMutantsTest {
-    private static final int MAX_SEEDS = 100;
+    private static final int MAX_SEEDS = 400;
     private static final ProductionSources SOURCES =
             ProductionSources.readModules(List.of(Path.of("../kv-statemachine"), Path.of("../kv-server")));
 

@@ -34,8 +34,7 @@ class LaggingMemberTest {
             OperatorSettings unchecked = new OperatorSettings(clients, identity);
             unchecked.onDeregistrationSent(false);
             clients.instanceTracker()
-                    .addChecker(
-                            identity.id(), new HeartbeatChecker(clients, identity.id(), 0, 0, identity::id, unchecked));
+                    .addChecker(identity.id(), new HeartbeatChecker(clients, identity, 0, 0, identity::id, unchecked));
             servers.attachToRun(run, clients.instanceTracker());
             List<Response> responses = new ArrayList<>();
             cluster.startAll();

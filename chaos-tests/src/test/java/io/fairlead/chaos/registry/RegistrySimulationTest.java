@@ -7,7 +7,11 @@ import io.fairlead.chaos.FailureReport;
 import io.fairlead.chaos.Scenario;
 import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.faults.FaultKind;
+import io.fairlead.chaos.registry.DeadAddressChecker.Reason;
+import io.fairlead.kv.FeatureLevel;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,8 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The registry on simulated members. {@code chaos-tests/bin/chaos simulate --store registry} runs more seeds, and traces one. */
 class RegistrySimulationTest {
     static LongStream seeds() {
-        // In the last seed, a renewal arrives just after its deadline, and a short outage follows.
-        return LongStream.concat(LongStream.range(0, 7), LongStream.of(1035));
+        // The first two run deployments.
+        return LongStream.of(0, 1, 3, 11, 19, 1035);
     }
 
     @ParameterizedTest(name = "seed {0}")
@@ -30,6 +34,34 @@ class RegistrySimulationTest {
         assertThat(first.failure().map(FailureReport::text)).isEmpty();
         assertThat(first.acknowledged()).as("requests that were answered").isGreaterThan(50);
         assertThat(RegistrySimulation.run(scenario, false).hash()).isEqualTo(first.hash());
+    }
+
+    /** If a change of the simulation makes a case disappear, find a seed for it in the totals of {@code chaos simulate}. */
+    @Test
+    void every_deployment_occurs_and_both_of_its_rules_check_all_their_cases() {
+        Set<String> counted = new TreeSet<>();
+        for (long seed : List.of(5, 52, 54, 64, 98, 105, 118, 148)) {
+            Scenario scenario = RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE);
+
+            SimulationResult result = RegistrySimulation.run(scenario, false, (what, times) -> counted.add(what));
+
+            assertThat(result.failure().map(FailureReport::text)).isEmpty();
+        }
+
+        assertThat(counted)
+                .containsAll(named("deployments: ", List.of(Deployment.Kind.values())))
+                .containsAll(named("deployments of instances: ", List.of(InstanceKind.values())))
+                .containsAll(named("runs at feature level ", List.of(2, 3, FeatureLevel.SUPPORTED)))
+                .containsAll(named(
+                        "R14 dead instances: ",
+                        List.of(Reason.ENOUGH_LIVE, Reason.REPLACED, Reason.TAKEN, Reason.REFUSED)))
+                .containsAll(named("R14 lookups: ", List.of(Api.values())))
+                .containsAll(named("R15 lookups: ", List.of(Api.values())))
+                .contains("R15 instances offered throughout", "R15 instances offered again");
+    }
+
+    private static List<String> named(String prefix, List<?> cases) {
+        return cases.stream().map(one -> prefix + one).toList();
     }
 
     @Test

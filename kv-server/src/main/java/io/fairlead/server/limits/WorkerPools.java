@@ -30,9 +30,16 @@ public final class WorkerPools {
     public static final long ITEM_BYTES = 1 << 10;
 
     private static final Executor RENDER_THREADS = pool("render", THREADS, new LinkedBlockingQueue<>());
+    private static final ThreadLocal<Boolean> RENDERS_INLINE = ThreadLocal.withInitial(() -> false);
 
     /** For encoding and compressing responses: work whose time is proportional to a size that the member limits. */
-    public static final Executor RENDER = task -> RENDER_THREADS.execute(CallerExecutor.inherit(task));
+    public static final Executor RENDER = task -> {
+        if (RENDERS_INLINE.get()) {
+            task.run();
+        } else {
+            RENDER_THREADS.execute(CallerExecutor.inherit(task));
+        }
+    };
 
     private static final ThreadPoolExecutor COSTLY = pool(
             "costly-work",
@@ -47,6 +54,16 @@ public final class WorkerPools {
     }
 
     private WorkerPools() {}
+
+    /** Runs a simulation, in which the calling thread must do the work of {@link #RENDER} to be deterministic. */
+    public static <T> T withInlineRendering(Supplier<T> simulation) {
+        RENDERS_INLINE.set(true);
+        try {
+            return simulation.get();
+        } finally {
+            RENDERS_INLINE.remove();
+        }
+    }
 
     /** {@return where to render a response of about this size: on the calling thread, or on {@link #RENDER}} */
     public static Executor renderer(long bytes) {
