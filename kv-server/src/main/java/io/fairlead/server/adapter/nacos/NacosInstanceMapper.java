@@ -4,7 +4,9 @@ import static io.fairlead.server.service.registry.RegistrationApi.NACOS;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.Feature;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.registry.CheckStatus;
 import io.fairlead.server.service.registry.HeartbeatTimeout;
 import io.fairlead.server.service.registry.Instance;
@@ -16,6 +18,7 @@ import io.fairlead.server.service.registry.ServiceWeights;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /** Converts instances to and from Nacos's JSON format. */
 final class NacosInstanceMapper {
@@ -88,6 +91,13 @@ final class NacosInstanceMapper {
                 .ttlSeconds((deleteTimeoutMillis(instance) + 999) / 1000)
                 .silence(new HeartbeatTimeout((heartbeatTimeoutMillis(instance) + 999) / 1000, false))
                 .build();
+    }
+
+    /** Wraps a change of overrides, so that they end a minute after the instance has left, as in Nacos. */
+    static UnaryOperator<Instance> shortLived(Replica replica, UnaryOperator<Instance> change) {
+        return !replica.supports(Feature.SHORT_LIVED_OVERRIDES)
+                ? change
+                : old -> change.apply(old).withOverrides(set -> set.shortLivedSince(old.overridesOrNone()));
     }
 
     static long heartbeatIntervalMillis(Instance instance) {

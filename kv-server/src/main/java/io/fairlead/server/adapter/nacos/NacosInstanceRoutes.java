@@ -199,7 +199,10 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         return findForWrite(request)
                 .thenCompose(found -> parseIfWritable(
                                 request, orNotFound(found).get(0).instance().key())
-                        .thenCompose(requested -> change(request, found, old -> applyUpdate(old, requested, request))));
+                        .thenCompose(requested -> change(
+                                request,
+                                found,
+                                NacosInstanceMapper.shortLived(replica, old -> applyUpdate(old, requested, request)))));
     }
 
     /** Earlier releases did not probe, so on their routes a client can take over from the default checker. */

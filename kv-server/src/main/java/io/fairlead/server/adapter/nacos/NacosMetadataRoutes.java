@@ -60,7 +60,8 @@ record NacosMetadataRoutes(NacosCatalog catalog, Replica replica) {
                         service,
                         batch.targets,
                         "metadata updated through the Nacos API",
-                        old -> old.withOverrides(set -> change.apply(set, batch.metadata))))
+                        NacosInstanceMapper.shortLived(
+                                replica, old -> old.withOverrides(set -> change.apply(set, batch.metadata)))))
                 .thenApply(changed -> NacosHttpApi.object()
                         .putPOJO(
                                 "updated",

@@ -65,6 +65,9 @@ final class HeapSizes {
             for (String name : overrides.removedMetadata()) {
                 bytes += 64 + sizeOf(name);
             }
+            for (String name : overrides.shortLived()) {
+                bytes += 64 + sizeOf(name);
+            }
         }
         return bytes;
     }

@@ -196,6 +196,7 @@ final class InstanceJsonReader {
         String zone = null;
         Map<String, String> metadata = Map.of();
         Set<String> removedMetadata = Set.of();
+        Set<String> shortLived = Set.of();
         in.beginObject();
         while (in.nextField()) {
             switch (in.name()) {
@@ -208,10 +209,12 @@ final class InstanceJsonReader {
                 case "zone" -> zone = in.isNull() ? null : in.text();
                 case "metadata" -> metadata = in.textMap();
                 case "removedMetadata" -> removedMetadata = new HashSet<>(in.list(in::text));
+                case "shortLived" -> shortLived = new HashSet<>(in.list(in::text));
                 default -> in.skip();
             }
         }
-        return new Overrides(status, reason, keptOn, draining, drainReason, weight, zone, metadata, removedMetadata);
+        return new Overrides(
+                status, reason, keptOn, draining, drainReason, weight, zone, metadata, removedMetadata, shortLived);
     }
 
     private HealthCheck readShortForm() throws IOException {

@@ -79,6 +79,9 @@ record InstanceJsonWriter(JsonGenerator out) {
         if (!overrides.removedMetadata().isEmpty()) {
             writeTexts("removedMetadata", overrides.removedMetadata());
         }
+        if (!overrides.shortLived().isEmpty()) {
+            writeTexts("shortLived", overrides.shortLived());
+        }
         out.writeEndObject();
     }
 

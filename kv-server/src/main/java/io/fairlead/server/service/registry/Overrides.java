@@ -6,6 +6,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param zone null if not set
  * @param metadata entries that are added or replaced
  * @param removedMetadata names of reported entries that are hidden
+ * @param shortLived the values that {@link ShortLivedOverrides} ends: "status", "weight", or "metadata." and a name
  */
 public record Overrides(
         @Nullable InstanceStatus status,
@@ -31,9 +34,15 @@ public record Overrides(
         @Nullable Double weight,
         @Nullable String zone,
         Map<String, String> metadata,
-        Set<String> removedMetadata) {
+        Set<String> removedMetadata,
+        Set<String> shortLived) {
+    private static final String STATUS = "status";
+    private static final String WEIGHT = "weight";
+    private static final String METADATA = "metadata.";
+
     /** Nothing is set. */
-    public static final Overrides NONE = new Overrides(null, "", "", false, "", null, null, Map.of(), Set.of());
+    public static final Overrides NONE =
+            new Overrides(null, "", "", false, "", null, null, Map.of(), Set.of(), Set.of());
 
     /** Fills in what JSON omits, and sorts so that equal values are stored as equal bytes. */
     public Overrides {
@@ -42,6 +51,7 @@ public record Overrides(
         removedMetadata = removedMetadata == null || removedMetadata.isEmpty()
                 ? Set.of()
                 : Collections.unmodifiableSet(new TreeSet<>(removedMetadata));
+        shortLived = shortLived.isEmpty() ? Set.of() : Collections.unmodifiableSet(new TreeSet<>(shortLived));
     }
 
     /** Whether nothing is set. */
@@ -66,7 +76,8 @@ public record Overrides(
                 weight,
                 zone,
                 metadata,
-                removedMetadata);
+                removedMetadata,
+                shortLivedExcept(STATUS::equals));
     }
 
     /** Out of service, also after a deregistration. An empty reason leaves the present one. */
@@ -80,7 +91,8 @@ public record Overrides(
                 weight,
                 zone,
                 metadata,
-                removedMetadata);
+                removedMetadata,
+                shortLivedExcept(STATUS::equals));
     }
 
     boolean isKept() {
@@ -103,28 +115,59 @@ public record Overrides(
                 weight,
                 zone,
                 metadata,
-                removedMetadata);
+                removedMetadata,
+                shortLived);
     }
 
     /** Drained or not. */
     public Overrides withDraining(boolean value) {
         return new Overrides(
-                status, reason, keptOn, value, value ? drainReason : "", weight, zone, metadata, removedMetadata);
+                status,
+                reason,
+                keptOn,
+                value,
+                value ? drainReason : "",
+                weight,
+                zone,
+                metadata,
+                removedMetadata,
+                shortLived);
     }
 
     /** With another weight; null unsets it. */
     public Overrides withWeight(@Nullable Double value) {
-        return new Overrides(status, reason, keptOn, draining, drainReason, value, zone, metadata, removedMetadata);
+        return new Overrides(
+                status,
+                reason,
+                keptOn,
+                draining,
+                drainReason,
+                value,
+                zone,
+                metadata,
+                removedMetadata,
+                shortLivedExcept(WEIGHT::equals));
     }
 
     /** With another zone; null unsets it. */
     public Overrides withZone(@Nullable String value) {
-        return new Overrides(status, reason, keptOn, draining, drainReason, weight, value, metadata, removedMetadata);
+        return new Overrides(
+                status, reason, keptOn, draining, drainReason, weight, value, metadata, removedMetadata, shortLived);
     }
 
     /** With exactly these entries set, and none hidden. */
     public Overrides withMetadata(Map<String, String> entries) {
-        return new Overrides(status, reason, keptOn, draining, drainReason, weight, zone, entries, Set.of());
+        return new Overrides(
+                status,
+                reason,
+                keptOn,
+                draining,
+                drainReason,
+                weight,
+                zone,
+                entries,
+                Set.of(),
+                shortLivedExcept(name -> name.startsWith(METADATA)));
     }
 
     /** With the entries of {@code set} added to those that are set, and those of {@code removed} neither set nor visible. */
@@ -135,7 +178,72 @@ public record Overrides(
         Set<String> hidden = new TreeSet<>(removedMetadata);
         hidden.removeAll(set.keySet());
         hidden.addAll(removed);
-        return new Overrides(status, reason, keptOn, draining, drainReason, weight, zone, entries, hidden);
+        return new Overrides(
+                status,
+                reason,
+                keptOn,
+                draining,
+                drainReason,
+                weight,
+                zone,
+                entries,
+                hidden,
+                shortLivedExcept(name -> isEntryOf(name, set.keySet()) || isEntryOf(name, removed)));
+    }
+
+    private Set<String> shortLivedExcept(Predicate<String> isReplaced) {
+        return shortLived.isEmpty()
+                ? shortLived
+                : shortLived.stream().filter(isReplaced.negate()).collect(Collectors.toSet());
+    }
+
+    private static boolean isEntryOf(String name, Set<String> entries) {
+        return name.startsWith(METADATA) && entries.contains(name.substring(METADATA.length()));
+    }
+
+    /**
+     * Makes the values short-lived that differ from those of {@code before}. The others keep their lifetime, because
+     * consoles send back all values that they have read.
+     */
+    public Overrides shortLivedSince(Overrides before) {
+        Map<String, Object> old = before.expirableValues();
+        Set<String> names = new TreeSet<>();
+        expirableValues().forEach((name, value) -> {
+            if (!value.equals(old.get(name)) || before.shortLived.contains(name)) {
+                names.add(name);
+            }
+        });
+        return new Overrides(
+                status, reason, keptOn, draining, drainReason, weight, zone, metadata, removedMetadata, names);
+    }
+
+    private Map<String, Object> expirableValues() {
+        Map<String, Object> values = new TreeMap<>();
+        metadata.forEach((name, value) -> values.put(METADATA + name, value));
+        if (status != null && !isKept()) {
+            values.put(STATUS, status);
+        }
+        if (weight != null) {
+            values.put(WEIGHT, weight);
+        }
+        return values;
+    }
+
+    Overrides withoutShortLived() {
+        Map<String, String> entries = new TreeMap<>(metadata);
+        entries.keySet().removeIf(name -> shortLived.contains(METADATA + name));
+        Overrides rest = new Overrides(
+                status,
+                reason,
+                keptOn,
+                draining,
+                drainReason,
+                shortLived.contains(WEIGHT) ? null : weight,
+                zone,
+                entries,
+                removedMetadata,
+                Set.of());
+        return shortLived.contains(STATUS) ? rest.withStatus(null) : rest;
     }
 
     boolean changesMetadata() {

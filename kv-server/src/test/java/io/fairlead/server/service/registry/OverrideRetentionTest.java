@@ -2,11 +2,13 @@ package io.fairlead.server.service.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.RegistryRules;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.replica.Caller;
@@ -75,6 +77,59 @@ class OverrideRetentionTest {
         assertThat(idsWithOverrides()).containsExactly("present");
     }
 
+    @Test
+    void overrides_from_nacos_end_when_instance_has_been_missing_for_a_minute() throws InterruptedException {
+        AdapterSupport.eventually(
+                () -> assertThat(member.replica().featureLevel()).isEqualTo(FeatureLevel.SUPPORTED));
+        for (String service : List.of("stopped", "unseen", "returning", "mixed")) {
+            nacos("POST", service, "&metadata=version=2");
+        }
+        String mixed = "/registry/v1/services/mixed/instances/127.0.0.1%2380%23DEFAULT";
+        send("PUT", mixed + "/status?value=OUT_OF_SERVICE", "");
+        send("PATCH", mixed, "{\"metadata\":{\"canary\":\"true\"}}");
+        for (String service : List.of("stopped", "unseen", "returning", "mixed")) {
+            nacos("PUT", service, "&enabled=false&weight=7&metadata=version=1,canary=true");
+        }
+        send("PATCH", mixed, "{\"weight\":7}");
+        nacos("DELETE", "unseen", "");
+        new ShortLivedOverrides(cache, nanos::get)
+                .start(new LeaderJobs(member.replica(), new SweepWorker(), Clock.systemUTC()));
+        advanceTimeAndSweep(0);
+        List.of("stopped", "returning", "mixed").forEach(service -> nacos("DELETE", service, ""));
+
+        advanceTimeAndSweep(ShortLivedOverrides.LIFETIME.toNanos() - 1);
+        assertThat(idsWithOverrides()).hasSize(4);
+        assertThat(registerAgain("returning")).isEqualTo("false 7.0 {\"canary\":\"true\",\"version\":\"1\"}");
+        nacos("DELETE", "returning", "");
+        advanceTimeAndSweep(1);
+
+        assertThat(registerAgain("stopped")).isEqualTo("true 1.0 {\"version\":\"2\"}");
+        assertThat(registerAgain("unseen")).isEqualTo("true 1.0 {\"version\":\"2\"}");
+        assertThat(registerAgain("mixed")).isEqualTo("false 7.0 {\"canary\":\"true\",\"version\":\"2\"}");
+        assertThat(idsWithOverrides()).as("mixed and returning").hasSize(2);
+        advanceTimeAndSweep(ShortLivedOverrides.LIFETIME.toNanos());
+        assertThat(registerAgain("returning")).isEqualTo("true 1.0 {\"version\":\"2\"}");
+    }
+
+    /** Returns whether the instance is enabled, its weight and its metadata. */
+    private String registerAgain(String service) {
+        nacos("POST", service, "&metadata=version=2");
+        JsonNode instance = nacos("GET", service, "").json();
+        return instance.path("enabled") + " " + instance.path("weight") + " " + instance.path("metadata");
+    }
+
+    private HttpResult nacos(String method, String service, String parameters) {
+        return send(method, "/nacos/v1/ns/instance?ip=127.0.0.1&port=80&serviceName=" + service + parameters, "");
+    }
+
+    private HttpResult send(String method, String path, String body) {
+        HttpResult response = new HttpTester(member.port()).send(method, path, body);
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+        cache.awaitRevision(member.replica().revision()).toCompletableFuture().join();
+        cache.awaitListeners().toCompletableFuture().join();
+        return response;
+    }
+
     /** Deletes an instance's record but not its overrides, as the expiry of its lease does. */
     private void deleteInstanceRecord(String id) {
         TxnRequest.Builder txn = TxnRequest.newBuilder()
@@ -110,7 +165,7 @@ class OverrideRetentionTest {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            if (delayNanos == RETENTION.toNanos() / 10) {
+            if (delayNanos == RETENTION.toNanos() / 10 || delayNanos == ShortLivedOverrides.CHECK_INTERVAL.toNanos()) {
                 scheduledSweeps.add(task);
             }
             return () -> {};
