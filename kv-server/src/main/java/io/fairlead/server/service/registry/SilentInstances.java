@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
@@ -124,7 +125,7 @@ final class SilentInstances {
         reviewBudget = Math.min(reviewBudget, 0) + REVIEWED_PER_TICK;
         for (int left = groups.size(); left > 0 && reviewBudget > 0; left--) {
             ServiceKey key = groups.keySet().iterator().next();
-            Group group = groups.remove(key);
+            Group group = Objects.requireNonNull(groups.remove(key));
             Service service = review.snapshot().find(key);
             group.byId.values().removeIf(silent -> !refresh(silent, service, review));
             if (service != null && !group.byId.isEmpty()) {
