@@ -69,6 +69,27 @@ final class CallStatistics {
         }
     }
 
+    /**
+     * Starts counting again for each operation that has mostly failed since the last fault. A client may fail many times
+     * while it reconnects, and a rare operation would need minutes to make up for that.
+     */
+    synchronized void restartFailingOperations() {
+        for (Map<String, Counters> operations : byWorkload.values()) {
+            for (Counters counters : operations.values()) {
+                if (counters.failures.getOrDefault(Phase.AFTER_FAULTS, 0L)
+                        > counters.successes.getOrDefault(Phase.AFTER_FAULTS, 0L)) {
+                    countAsWarmUp(counters.failures);
+                    countAsWarmUp(counters.successes);
+                }
+            }
+        }
+    }
+
+    private static void countAsWarmUp(Map<Phase, Long> counts) {
+        counts.merge(Phase.WARM_UP, counts.getOrDefault(Phase.AFTER_FAULTS, 0L), Long::sum);
+        counts.remove(Phase.AFTER_FAULTS);
+    }
+
     private void advanceTo(long now) {
         // Threads read the clock before they get the lock, so times can arrive slightly out of order.
         long elapsed = Math.max(0, now - lastEvent);

@@ -29,7 +29,10 @@ public final class Experiment {
     /** The number of calls in which a client of any workload gets to each of its required operations. */
     private static final int CALLS_PER_CYCLE = 200;
 
-    private static final Duration MIN_TIME_AFTER_FAULTS = Duration.ofSeconds(2);
+    /** The shortest period in which calls after the last fault are judged. */
+    private static final Duration MIN_SAMPLE_TIME = Duration.ofSeconds(2);
+
+    private static final Duration ATTEMPT_TIME = Duration.ofSeconds(8);
     private static final String PROGRESS = "the clients make progress";
     private static final Duration MIN_SLICE = Duration.ofMillis(100);
     private static final int MAX_SLICES = 600;
@@ -254,14 +257,25 @@ public final class Experiment {
         load.enter(Phase.BETWEEN_FAULTS);
         scheduler.injectFaultsFor(plan.duration());
         load.enter(Phase.AFTER_FAULTS);
-        Thread.sleep(MIN_TIME_AFTER_FAULTS.toMillis());
+        return awaitRecovery(load, tasks, timeout);
+    }
+
+    /** Keeps the clients running until they make progress, and returns the result of the last attempt. */
+    private Verdict awaitRecovery(Load load, List<Future<?>> tasks, Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
-        ProgressChecker progress = checkProgress();
-        while (!progress.hasRecovered() && !hasCrashed(tasks) && System.nanoTime() - deadline < 0) {
-            Thread.sleep(Condition.POLL_MILLIS);
-            progress = checkProgress();
+        while (true) {
+            Thread.sleep(MIN_SAMPLE_TIME.toMillis());
+            long attemptEnd = System.nanoTime() + ATTEMPT_TIME.toNanos();
+            ProgressChecker progress = checkProgress();
+            while (!progress.hasRecovered() && System.nanoTime() - attemptEnd < 0) {
+                Thread.sleep(Condition.POLL_MILLIS);
+                progress = checkProgress();
+            }
+            if (progress.hasRecovered() || hasCrashed(tasks) || System.nanoTime() - deadline > 0) {
+                return progress.verdict();
+            }
+            load.statistics().restartFailingOperations();
         }
-        return progress.verdict();
     }
 
     /** A task ends before the load only with an exception, which aborts the experiment. */

@@ -4,7 +4,7 @@ package io.fairlead.chaos.real;
 enum Phase {
     /** The workloads create their data, or read the final state. */
     NO_LOAD,
-    /** The clients connect and make their first calls. */
+    /** The clients connect, at the start or after the last fault. They have a time limit, but their calls may fail. */
     WARM_UP,
     /** From the injection of a fault until all members serve again. */
     FAULT,

@@ -47,8 +47,8 @@ final class ProgressChecker {
 
     /** Requires only a quarter, because these periods are short and clients spend a part of them reconnecting. */
     private void checkBetweenFaults(OperationCounts counts) {
-        long successes = counts.successesIn(Phase.WARM_UP, Phase.BETWEEN_FAULTS);
-        long calls = successes + counts.failuresIn(Phase.WARM_UP, Phase.BETWEEN_FAULTS);
+        long successes = counts.successesIn(Phase.BETWEEN_FAULTS);
+        long calls = successes + counts.failuresIn(Phase.BETWEEN_FAULTS);
         judgedCalls += calls;
         if (calls >= MIN_SAMPLE && successes * 4 < calls) {
             addProblem(counts, successes, calls, "while there was no fault");

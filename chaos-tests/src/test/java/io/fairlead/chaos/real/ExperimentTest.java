@@ -92,11 +92,13 @@ class ExperimentTest {
 
         Report report = new Experiment(plan, workloads, Map.of("kill-leader", Nemeses.KILL_LEADER.create())).run();
 
+        String summary = ExperimentSummary.of(report);
+        System.out.println(summary);
         Map<String, Verdict> verdicts = appliedChecks(report, workloads);
         assertThat(verdicts).containsKeys(workloads.keySet().toArray(String[]::new));
         verdicts.remove(Workloads.AVAILABILITY.toString()); // The length of an outage depends on the machine's load.
         assertThat(verdicts.values())
-                .as("%skept %s", ExperimentSummary.of(report), report.directory())
+                .as("%skept %s", summary, report.directory())
                 .allMatch(Verdict::isLinearizable);
         assertThat(report.measurements()).anyMatch(line -> line.startsWith("longest time without a write"));
         Directories.delete(report.directory());

@@ -73,6 +73,18 @@ class ProgressCheckerTest {
     }
 
     @Test
+    void operation_that_failed_while_its_client_reconnected_must_succeed_in_a_later_attempt() {
+        recordRecovery();
+        record(Phase.AFTER_FAULTS, "register", 0, 100);
+        statistics.restartFailingOperations();
+        assertThat(check(LOOKUPS).hasRecovered()).isFalse();
+
+        record(Phase.AFTER_FAULTS, "register", 1, 0);
+        assertThat(check(LOOKUPS).verdict().isLinearizable()).isTrue();
+        assertThat(statistics.operationsOf("w").get(2).failuresOutsideFaults()).isEqualTo(101);
+    }
+
+    @Test
     void operation_that_was_not_called_after_the_last_fault_is_undecided() {
         record(Phase.AFTER_FAULTS, "lookup", 100, 0);
 

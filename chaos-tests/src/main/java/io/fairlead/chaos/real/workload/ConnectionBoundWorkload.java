@@ -39,6 +39,7 @@ abstract class ConnectionBoundWorkload implements Workload {
     /** The time in which the clients register and remove their first instances. */
     private static final Duration TIME_TO_REGISTER = Duration.ofSeconds(25);
 
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final int INSTANCES_PER_CONNECTION = 5;
     private static final int LOOKUPS_PER_INSTANCE = 30;
 
@@ -117,6 +118,7 @@ abstract class ConnectionBoundWorkload implements Workload {
                     .isPresent()) {
                 return true;
             }
+            var unused = session.isRunningAfter(RETRY_PAUSE);
         }
         return false;
     }
