@@ -191,7 +191,7 @@ public final class Member {
     }
 
     private void countUnexpectedExit() {
-        unexpectedExits += isExitExpected || isRunning() ? 0 : 1;
+        unexpectedExits = unexpectedExitCount();
         isExitExpected = true;
     }
 
@@ -207,7 +207,7 @@ public final class Member {
 
     /** Returns how often the process exited without an injected fault as the cause. */
     synchronized int unexpectedExitCount() {
-        return unexpectedExits;
+        return unexpectedExits + (isExitExpected || isRunning() ? 0 : 1);
     }
 
     /** Returns whether the process is alive, even if it is paused. */

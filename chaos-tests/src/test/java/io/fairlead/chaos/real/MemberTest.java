@@ -22,6 +22,8 @@ class MemberTest {
         Condition hasEnded = () -> !member.isRunning();
         assertThat(hasEnded.awaitTrue(Duration.ofMinutes(1))).isTrue();
 
+        assertThat(member.unexpectedExitCount()).isEqualTo(unexpectedExits);
+
         member.kill();
 
         assertThat(member.unexpectedExitCount()).isEqualTo(unexpectedExits);
