@@ -1,7 +1,10 @@
 package io.fairlead.server.service.registry;
 
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentRegistrations {
     private static final int MAX_ADDRESSES = 10_000;
+    private static final long MAX_LOADED_AGE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     /** The oldest first. */
     private final Map<Address, Registration> byAddress = new LinkedHashMap<>();
@@ -24,6 +28,25 @@ final class RecentRegistrations {
 
     /** Who registered, and when by this member's monotonic clock. */
     record Registration(InstanceKey key, long nanos) {}
+
+    /** The instances that have registered recently by the wall clock, the oldest first. */
+    static List<Instance> recentIn(RegistrySnapshot snapshot, long wallMillis) {
+        List<Instance> recent = snapshot.instances()
+                .filter(one -> one.instance().registeredMillis() > wallMillis - MAX_LOADED_AGE_MILLIS)
+                .sorted(Comparator.comparingLong(RegisteredInstance::createRevision))
+                .map(RegisteredInstance::instance)
+                .toList();
+        return recent.subList(Math.max(0, recent.size() - MAX_ADDRESSES), recent.size());
+    }
+
+    /** Notes an instance that was read from the store, as after a restart. Only the wall clock can tell its age. */
+    void onLoaded(Instance instance, long nanos, long wallMillis) {
+        Registration known = atAddressOf(instance);
+        if (known == null || !known.key().equals(instance.key())) {
+            long ageMillis = Math.max(0, wallMillis - instance.registeredMillis());
+            onWritten(instance.key(), null, instance, nanos - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+        }
+    }
 
     /** Notes a write of an instance, if it is new or has a new address. */
     void onWritten(InstanceKey key, @Nullable Instance before, Instance after, long nanos) {

@@ -144,13 +144,7 @@ final class RegistryCache implements ChangeListener {
         if (snapshot == null || !index.tryHold(all.heapBytes())) {
             drop(all.heapBytes(), all.revision(), startNanos);
         } else {
-            selfPreservation.onLoaded(
-                    (int) snapshot.instances().filter(one -> one.lease() != 0).count(),
-                    snapshot.instances()
-                            .filter(SelfPreservation::hasSilentState)
-                            .map(one -> one.instance().key())
-                            .toList(),
-                    this::snapshot);
+            selfPreservation.onLoaded(snapshot, this::snapshot);
             publish(snapshot, all.revision());
             onReplaced(snapshot.heapBytes(), known.heapBytes(), 0);
             stream.create(

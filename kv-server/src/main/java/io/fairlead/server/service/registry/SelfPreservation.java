@@ -39,7 +39,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
     public static final int DEFAULT_PROTECTION_PERCENT = 50;
 
     /** A new leader extends leases, so it cannot know the time of a heartbeat from about this part of its term. */
-    private static final long TAKEOVER_MILLIS = 3_000;
+    static final long TAKEOVER_MILLIS = 3_000;
 
     private final RegistryRules rules;
     private final int protectionPercent;
@@ -160,13 +160,27 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
         }
     }
 
-    /** The registry was read, and has this many instances with a lease. */
-    synchronized void onLoaded(
-            int count, List<InstanceKey> withSilentState, Supplier<@Nullable RegistrySnapshot> current) {
+    /** The registry was read from the store. */
+    void onLoaded(RegistrySnapshot loaded, Supplier<@Nullable RegistrySnapshot> current) {
+        // The scans are outside the lock, because the lease thread must not wait for them.
+        int count = (int) loaded.instances().filter(SelfPreservation::hasLease).count();
+        List<InstanceKey> withSilentState = loaded.instances()
+                .filter(SelfPreservation::hasSilentState)
+                .map(one -> one.instance().key())
+                .toList();
+        onLoaded(count, withSilentState, RecentRegistrations.recentIn(loaded, clock.wallMillis()), current);
+    }
+
+    private synchronized void onLoaded(
+            int count,
+            List<InstanceKey> withSilentState,
+            List<Instance> recent,
+            Supplier<@Nullable RegistrySnapshot> current) {
         leaseCount = count;
         snapshots = current;
         marked.clear();
         marked.addAll(withSilentState);
+        recent.forEach(one -> registrations.onLoaded(one, clock.nanoTime(), clock.wallMillis()));
         if (term != null) {
 
             term.criticalSince.clear();
@@ -207,7 +221,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
         }
     }
 
-    static boolean hasSilentState(@Nullable RegisteredInstance registered) {
+    private static boolean hasSilentState(@Nullable RegisteredInstance registered) {
         return registered != null && registered.instance().silentState() != SilentState.NONE;
     }
 

@@ -144,9 +144,18 @@ record ServiceReview(
                 && !last.key().equals(instance.key())
                 && !taker.instance().isSilent()
                 && timerOf(taker).lateMillis() > now
-                && registeredAt(silent.record) > silent.aliveAt() - (silent.isTimeoutExact ? 0 : window)) {
+                && (registeredAt(silent.record) > silent.aliveAt() - (silent.isTimeoutExact ? 0 : window)
+                        || hasOutlived(taker, silent))) {
             silent.releaseReason = "another instance has registered its address";
         }
+    }
+
+    /** A heartbeat from the same address shows that no network failure explains the silence, whenever that began. */
+    private boolean hasOutlived(RegisteredInstance taker, SilentInstance silent) {
+        return taker.lease() != 0
+                && silent.record.lease() != 0
+                && taker.createRevision() > silent.record.createRevision()
+                && timerOf(taker).renewedMillis() > silent.since;
     }
 
     /** Pairs the oldest silent instance with the oldest possible replacement, and so on. */
@@ -172,7 +181,7 @@ record ServiceReview(
     private boolean replaces(Newcomer newcomer, SilentInstance silent) {
         return newcomer.record.createRevision() > silent.record.createRevision()
                 && newcomer.registeredAt - silent.timeoutMillis / 2 >= registeredAt(silent.record)
-                && newcomer.registeredAt >= silent.aliveAt() - window
+                && newcomer.registeredAt >= silent.earliestAliveAt() - window
                 && newcomer.aliveAt > silent.missingAt();
     }
 }

@@ -64,6 +64,11 @@ final class SilentInstance {
         return since - timeoutMillis;
     }
 
+    /** The earliest time of its last heartbeat. A new leader assumes one at its election. */
+    long earliestAliveAt() {
+        return isTimeoutExact ? aliveAt() : aliveAt() - timeoutMillis - SelfPreservation.TAKEOVER_MILLIS;
+    }
+
     /** By this time, a running instance would have sent another heartbeat. */
     long missingAt() {
         return since - timeoutMillis / 2;

@@ -71,7 +71,12 @@ class SelfPreservationTest {
             expiry = now + ttl;
             nextHeartbeat = now + id * 37 % 100 * interval / 100;
             record = new RegisteredInstance(
-                    builder.id("i" + id).ttlSeconds(ttlSeconds).build(), ttl == 0 ? 0 : id, id);
+                    builder.id("i" + id)
+                            .ttlSeconds(ttlSeconds)
+                            .registeredMillis(clock.wallMillis())
+                            .build(),
+                    ttl == 0 ? 0 : id,
+                    id);
             clients.put(id, this);
             store(record);
             setReachable(true);
@@ -145,7 +150,7 @@ class SelfPreservationTest {
                 },
                 () -> published);
         created.testConnectionsWith(instance -> completedFuture(clientOf(instance).port));
-        created.onLoaded(0, List.of(), () -> snapshot);
+        created.onLoaded(snapshot, () -> snapshot);
         return created;
     }
 
@@ -629,6 +634,29 @@ class SelfPreservationTest {
 
         assertThat(run(3)).isEqualTo(5);
         assertThat(available(orders.subList(2, 6))).isEqualTo(4);
+    }
+
+    @ParameterizedTest(name = "restart: {0}")
+    @ValueSource(booleans = {false, true})
+    void new_leader_releases_instances_that_were_replaced_or_whose_address_was_taken(boolean restarts) {
+        List<Client> replaced = service("orders", 6);
+        List<Client> taken = service("billing", 4);
+        run(100);
+        service("orders", 4);
+        run(50);
+        cut(replaced, 0, 6);
+        cut(taken, 0, 4);
+        taken.forEach(one -> new Client(one.record.instance().toBuilder().service("shop"), 30, 10));
+        run(15);
+
+        changeLeader();
+        if (restarts) {
+            guard = create(RegistryRules.DEFAULTS);
+        }
+        run(34);
+
+        assertThat(available(replaced)).isZero();
+        assertThat(available(taken)).isZero();
     }
 
     @Test
