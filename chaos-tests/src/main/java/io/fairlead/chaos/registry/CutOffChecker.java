@@ -125,7 +125,7 @@ final class CutOffChecker {
     private boolean mayBeReplaced(DeployedProcess process) {
         long earliest = Math.max(
                 process.registeredAt() + process.ttl() / 4,
-                process.lostAt() - process.ttl() / 2 - run.maxDurationWithClockDrift(LossTracker.WINDOW));
+                process.lostAt() - 2 * process.ttl() - SLACK - run.maxDurationWithClockDrift(LossTracker.WINDOW));
         return processes.stream()
                 .anyMatch(other -> isSibling(other, process)
                         && other.registeredAt() != NEVER

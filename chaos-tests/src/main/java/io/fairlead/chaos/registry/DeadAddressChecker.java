@@ -161,14 +161,19 @@ final class DeadAddressChecker {
                 && other.identity().address().equals(dead.identity().address());
     }
 
-    /** A fault can delay registrations, so that a successor looks like an instance of the same generation. */
+    /**
+     * A fault can delay registrations, so that a successor looks like an instance of the same generation. It can also
+     * delay the leader's finding by more than the window in which a registration counts as a replacement.
+     */
     private boolean hasLiveSuccessor(DeployedProcess process) {
         DeployedProcess successor = process.successor();
+        long delayedBy = process.kind() == InstanceKind.PROBED ? SECONDS : -process.ttl();
+        long lastSeen = Math.max(process.lastSignOfLife(), stability.stableSince() + delayedBy);
         return successor != null
                 && successor.isLive()
                 && !process.isAlive()
                 && successor.registeredAt() > process.registeredAt() + process.ttl() * 3 / 5
-                && successor.registeredAt() > process.lastSignOfLife() - LossTracker.WINDOW * 9 / 10;
+                && successor.registeredAt() > lastSeen - LossTracker.WINDOW * 9 / 10;
     }
 
     /** Checks an offer, and returns whether its service has a process that must not be in it. */

@@ -87,8 +87,7 @@ final class LossTracker {
         if (run.now() <= deadline + wait) {
             return;
         }
-        boolean mayBeNeeded =
-                acceptedAt + REACTION > run.now() && run.supportsSince(Feature.SILENT_INSTANCES) <= run.now();
+        boolean mayBeNeeded = acceptedAt + REACTION > run.now();
         // A new leader that continues self-preservation also keeps the instances that it finds missing.
         if (lastMassLoss < deadSince && !mayHaveBeenInherited(deadSince) && !mayBeNeeded) {
             report(Rule.R3, id + " is still registered, although its namespace has lost few instances", deadSince);
