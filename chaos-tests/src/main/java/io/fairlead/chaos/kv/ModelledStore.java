@@ -7,6 +7,8 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Event;
+import io.fairlead.kv.proto.HashKVResponse;
+import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.raft.spi.Checkpoints;
 import io.fairlead.raft.spi.Command;
 import java.io.IOException;
@@ -98,12 +100,14 @@ final class ModelledStore extends ForwardingMachine<KvStateMachine, KvResult> {
         oracle.checkPolledEvents(member, from, events, result, store().compactedRevision());
     }
 
+    /** A store may respond with the hash that it computed before its last compaction, and then names the earlier one. */
     private void compareHashWithOtherMembers(long revision) {
-        oracle.recordAndCompareHash(
-                member,
-                revision,
-                store().compactedRevision(),
-                Arrays.hashCode(store().hashKv(revision).body()));
+        KvResult result = store().hashKv(revision);
+        long compacted = result.isError()
+                ? store().compactedRevision()
+                : result.toMessage(ResponseHeader.getDefaultInstance(), HashKVResponse.parser())
+                        .getCompactRevision();
+        oracle.recordAndCompareHash(member, revision, compacted, Arrays.hashCode(result.body()));
     }
 
     /** Compares the store's revisions, hash, retained events and past contents with the model. */

@@ -38,7 +38,8 @@ class StoreSimulationTest {
     @CsvSource({
         "350887203758134, the checker: a leader left a joint configuration and lost that entry in one step",
         "8568339031458448, the lease keeper does not read a store that was closed while its write was in flight",
-        "8568339031458415, the checker allows for jumps of a monotonic clock"
+        "8568339031458415, the checker allows for jumps of a monotonic clock",
+        "4025, the checker compares hashes by the compaction that each response names"
     })
     void previously_failing_seeds_pass(long seed, String description) {
         assertThat(StoreSimulation.run(Scenario.of(seed), false).failure().map(FailureReport::text))
