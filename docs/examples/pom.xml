@@ -71,6 +71,12 @@
             </configuration>
             <executions>
               <execution>
+                <id>examples</id>
+                <configuration>
+                  <properties><argLine>${test.jvm}</argLine></properties>
+                </configuration>
+              </execution>
+              <execution>
                 <id>spring-cloud-starter</id>                   <!-- its tests need the installed artifacts too -->
                 <goals><goal>run</goal></goals>
                 <configuration>
