@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import static java.util.Objects.requireNonNull;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -155,7 +156,7 @@ class SelfPreservationTest {
     }
 
     private Client clientOf(Instance instance) {
-        return clients.get(Long.valueOf(instance.id().substring(1)));
+        return requireNonNull(clients.get(Long.valueOf(instance.id().substring(1))));
     }
 
     private List<Client> service(String name, int size) {
