@@ -3,6 +3,7 @@ package io.fairlead.chaos.real;
 import static io.fairlead.chaos.real.UpgradeLoad.sendExpectingSuccess;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fairlead.kv.FeatureLevel;
 import java.io.IOException;
@@ -47,6 +48,9 @@ class FeatureLevelUpgradeTest {
             sendExpectingSuccess(members.get(0), "PUT", KEPT, REPORT);
             sendExpectingSuccess(members.get(0), "PUT", KEPT + "/status?value=OUT_OF_SERVICE", "");
             sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/register", CONSUL_SERVICE);
+            long grantedNanos = System.nanoTime();
+            var unused = members.get(0).gateway().post("/v3/lease/grant", "{\"ID\":7,\"TTL\":3600}");
+
             UpgradeLoad load = new UpgradeLoad(members, zooKeeper);
             try {
                 restartWithProgram(cluster, load, members.get(0), current);
@@ -76,6 +80,10 @@ class FeatureLevelUpgradeTest {
             sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/deregister/web-1", "");
             assertThat(sendExpectingSuccess(members.get(1), "GET", "/v1/catalog/services", ""))
                     .doesNotContain("web");
+            JsonNode lease = members.get(0).gateway().post("/v3/lease/timetolive", "{\"ID\":7}");
+            long elapsedSeconds =
+                    Duration.ofNanos(System.nanoTime() - grantedNanos).toSeconds();
+            assertThat(lease.path("TTL").asLong()).isBetween(3600 - elapsedSeconds - 2, 3600L);
             assertThat(StoreHashChecker.check(cluster).isLinearizable()).isTrue();
             Awaitility.await()
                     .atMost(TIMEOUT)

@@ -43,7 +43,7 @@ class MixedLibraryGroupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Release.class)
+    @EnumSource(names = {"LEVEL_1", "LEVEL_2"}) // The releases without join and leave.
     void released_member_works_as_leader_follower_and_seed(Release release) throws Exception {
         String oldAddress = freeAddress();
         Object old = startReleasedMember(release, oldAddress);

@@ -8,7 +8,8 @@ import java.nio.file.Path;
 /** The earlier releases that upgrade tests start from, one for each feature level. */
 enum Release {
     LEVEL_1(1, "4c4a150"),
-    LEVEL_2(2, "61e5d5b5");
+    LEVEL_2(2, "61e5d5b5"),
+    LEVEL_3(3, "7ed1d275");
 
     final int level;
     private final String commit;
