@@ -5,6 +5,7 @@ import static io.fairlead.chaos.registry.RunContext.formatTime;
 
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.Reachability;
+import io.fairlead.server.service.registry.SilentState;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -136,7 +137,7 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
             losses.recordDue(
                     process.get(),
                     Math.max(presentUntil, registeredAt + run.minDurationWithClockDrift(removalTimeout)));
-        } else if (now > presentUntil - removalTimeout / 2) {
+        } else if (now > presentUntil - removalTimeout / 2 || isMissingWithoutRemoval(record)) {
             losses.recordMissing(process.get());
         }
         if (record.isHeartbeatOverdue()) {
@@ -162,6 +163,13 @@ final class HeartbeatChecker implements InstanceTracker.Checker {
                     hasRenewedLate,
                     acceptedAt);
         }
+    }
+
+    /** An instance that is never removed counts as missing only while it may be offered. */
+    private boolean isMissingWithoutRemoval(Instance record) {
+        return removalTimeout == 0
+                && run.now() > acknowledgedSentAt + unhealthyTimeout / 2
+                && (!record.isHeartbeatOverdue() || record.silentState() != SilentState.NONE);
     }
 
     private void reportMissedDeadline(String description) {
