@@ -38,17 +38,18 @@ record ServiceReview(
     /** A fault that cuts off a larger namespace soon makes enough instances silent, so no more are checked. */
     private static final int MAX_CHECKED_FOR_LATENESS = 1_000;
 
-    /** A live instance that has registered recently. */
-    private record Newcomer(RegisteredInstance record, long registeredAt, long aliveAt) {}
+    /** A live instance that has registered recently. It can replace one that registered since {@code replacesFrom}. */
+    private record Newcomer(RegisteredInstance record, long registeredAt, long aliveAt, long replacesFrom) {}
 
     /**
      * Updates the silent instances of a service. Returns how many of its processes have gone missing lately, without those
      * that are known to be gone.
      *
      * @param silent by instance ID
-     * @param replacements the IDs of the instances that have replaced another one; this method adds to them
+     * @param replacements by ID, the instances that have replaced another one, and the time from which they can replace
+     *     another; this method adds to them
      */
-    int review(Service service, Map<String, SilentInstance> silent, Set<String> replacements) {
+    int review(Service service, Map<String, SilentInstance> silent, Map<String, Long> replacements) {
         int live = 0;
         int unconfirmed = 0;
         int missing = 0;
@@ -70,8 +71,9 @@ record ServiceReview(
             } else {
                 live++;
                 long registeredAt = registeredAt(one);
-                if (registeredAt != Long.MIN_VALUE && !replacements.contains(id)) {
-                    newcomers.add(new Newcomer(one, registeredAt, timer.renewedMillis()));
+                if (registeredAt != Long.MIN_VALUE) {
+                    long replacesFrom = replacements.getOrDefault(id, Long.MIN_VALUE);
+                    newcomers.add(new Newcomer(one, registeredAt, timer.renewedMillis(), replacesFrom));
                 }
             }
         }
@@ -158,11 +160,29 @@ record ServiceReview(
                 && timerOf(taker).renewedMillis() > silent.since;
     }
 
-    /** Pairs the oldest silent instance with the oldest possible replacement, and so on. */
-    private void releaseReplaced(Collection<SilentInstance> all, List<Newcomer> newcomers, Set<String> replacements) {
-        newcomers.sort(Comparator.comparingLong(Newcomer::registeredAt));
+    /**
+     * One instance replaces one of each generation. A generation that dies before the previous one is silent replaces
+     * nothing, so its own replacements have to replace both.
+     */
+    private void releaseReplaced(
+            Collection<SilentInstance> all, List<Newcomer> newcomers, Map<String, Long> replacements) {
+        for (boolean hasReplaced : List.of(true, false)) {
+            List<Newcomer> some = newcomers.stream()
+                    .filter(one -> hasReplaced == (one.replacesFrom != Long.MIN_VALUE))
+                    .sorted(Comparator.comparingLong(Newcomer::registeredAt))
+                    .toList();
+            some.stream()
+                    .mapToLong(Newcomer::replacesFrom)
+                    .min()
+                    .ifPresent(from -> pair(all, from, some, replacements));
+        }
+    }
+
+    /** Pairs the oldest silent instance that registered since {@code from} with the oldest replacement, and so on. */
+    private void pair(
+            Collection<SilentInstance> all, long from, List<Newcomer> newcomers, Map<String, Long> replacements) {
         List<SilentInstance> oldestFirst = all.stream()
-                .filter(one -> one.releaseReason == null && !newcomers.isEmpty())
+                .filter(one -> one.releaseReason == null && registeredAt(one.record) >= from)
                 .sorted(Comparator.comparingLong(one -> one.record.createRevision()))
                 .toList();
         int next = 0;
@@ -171,7 +191,9 @@ record ServiceReview(
                 Newcomer newcomer = newcomers.get(next++);
                 if (replaces(newcomer, silent)) {
                     silent.releaseReason = "a new instance has replaced it";
-                    replacements.add(newcomer.record.instance().id());
+                    long nextGeneration = Math.max(
+                            registeredAt(silent.record) + silent.timeoutMillis / 2, silent.earliestAliveAt() - window);
+                    replacements.put(newcomer.record.instance().id(), nextGeneration);
                 }
             }
         }
@@ -182,6 +204,7 @@ record ServiceReview(
         return newcomer.record.createRevision() > silent.record.createRevision()
                 && newcomer.registeredAt - silent.timeoutMillis / 2 >= registeredAt(silent.record)
                 && newcomer.registeredAt >= silent.earliestAliveAt() - window
+                && registeredAt(silent.record) >= newcomer.replacesFrom
                 && newcomer.aliveAt > silent.missingAt();
     }
 }

@@ -4,13 +4,11 @@ import io.fairlead.kv.lease.LeaseTimers;
 import io.fairlead.server.service.registry.SilentInstance.Capacity;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -45,7 +43,7 @@ final class SilentInstances {
     /** The reasons for the release of the silent instances that are still registered. */
     private final Map<InstanceKey, String> released = new HashMap<>();
     /** By service, the instances that have replaced another one. */
-    private final Map<ServiceKey, Set<String>> replacements = new HashMap<>();
+    private final Map<ServiceKey, Map<String, Long>> replacements = new HashMap<>();
 
     private final Map<String, Integer> missingByNamespace = new HashMap<>();
     private final Map<InstanceKey, Decision> decisions = new LinkedHashMap<>();
@@ -129,7 +127,7 @@ final class SilentInstances {
             Service service = review.snapshot().find(key);
             group.byId.values().removeIf(silent -> !refresh(silent, service, review));
             if (service != null && !group.byId.isEmpty()) {
-                Set<String> ids = replacements.getOrDefault(key, new HashSet<>());
+                Map<String, Long> ids = replacements.getOrDefault(key, new HashMap<>());
                 group.missing = review.review(service, group.byId, ids);
                 if (!ids.isEmpty()) {
                     replacements.put(key, ids);

@@ -590,6 +590,20 @@ class SelfPreservationTest {
     }
 
     @Test
+    void generation_that_dies_before_the_previous_one_is_silent_is_replaced_too() {
+        List<Client> first = service("orders", 6);
+        run(100);
+        List<Client> second = service("orders", 6);
+        run(15);
+        cut(first, 0, 6);
+        run(1);
+        service("orders", 6);
+        cut(second, 0, 6);
+
+        assertThat(run(31)).isEqualTo(6);
+    }
+
+    @Test
     void offered_instances_are_withheld_once_enough_others_are_live() {
         List<Client> orders = service("orders", 10);
         run(100);
