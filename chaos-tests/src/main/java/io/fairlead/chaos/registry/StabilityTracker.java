@@ -16,6 +16,9 @@ final class StabilityTracker {
     /** The time that failure detection may take in addition to the TTL. */
     private static final long SLACK = 2 * SECONDS;
 
+    /** What the lease clock may add at a leader change, in addition to the grace period. */
+    private static final long LEASE_CLOCK_DELAY = 3 * SECONDS / 2;
+
     /** The time that is added to a fault's duration before a gracefully stopped member is restarted. */
     private static final long STOP_TIME = 3 * SECONDS;
 
@@ -120,7 +123,7 @@ final class StabilityTracker {
 
     /** Returns the time by which a timeout that began at {@code start} must have taken effect. */
     long failureDetectionDeadline(long start, long timeout) {
-        return timeoutEnd(start, timeout) + SLACK;
+        return Math.max(timeoutEnd(start, timeout), timeoutEnd(0, timeout) + LEASE_CLOCK_DELAY) + SLACK;
     }
 
     /** Returns the latest end of a timeout that began at {@code start}. A new leader may restart the timeout. */
