@@ -49,7 +49,8 @@ class StoreMembershipTest {
 
             assertThat(count(cluster.store(2))).isEqualTo(1);
             assertThat(cluster.store(2).status().members()).hasSize(3);
-            assertThat(cluster.store(2).member().peek(KvStore::featureLevel, 0)).isEqualTo(FeatureLevel.SUPPORTED);
+            // Levels above 3 are raised once all members have reported theirs.
+            await(() -> cluster.store(2).member().peek(KvStore::featureLevel, 0) == FeatureLevel.SUPPORTED);
         }
     }
 
