@@ -33,6 +33,9 @@ final class ZnodeDepartures {
      */
     private static final long SILENT_TTL_SECONDS = 20;
 
+    /** Stands for the timeout of an expired session, which is no longer stored. Usual ones are longer. */
+    private static final long MIN_SESSION_SECONDS = 15;
+
     /** Curator deletes and creates its znode after each reconnection, which must not end a drain. */
     private static final long RECREATION_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -119,7 +122,7 @@ final class ZnodeDepartures {
                         EXPIRED,
                         old -> old.toBuilder()
                                 .ttlSeconds(SILENT_TTL_SECONDS)
-                                .silence(new HeartbeatTimeout(1, true))
+                                .silence(new HeartbeatTimeout(MIN_SESSION_SECONDS, true))
                                 .build())
                 .thenApply(marked -> true)
                 .exceptionallyCompose(failure -> registry.evict(token, key, EXPIRED));

@@ -146,6 +146,7 @@ record ServiceReview(
                 && !last.key().equals(instance.key())
                 && !taker.instance().isSilent()
                 && timerOf(taker).lateMillis() > now
+                && !mayBeCutOffUnnoticed(taker, silent)
                 && (registeredAt(silent.record) > silent.aliveAt() - (silent.isTimeoutExact ? 0 : window)
                         || hasOutlived(taker, silent))) {
             silent.releaseReason = "another instance has registered its address";
@@ -205,6 +206,24 @@ record ServiceReview(
                 && newcomer.registeredAt - silent.timeoutMillis / 2 >= registeredAt(silent.record)
                 && newcomer.registeredAt >= silent.earliestAliveAt() - window
                 && registeredAt(silent.record) >= newcomer.replacesFrom
-                && newcomer.aliveAt > silent.missingAt();
+                && newcomer.aliveAt > silent.missingAt()
+                && !mayBeCutOffUnnoticed(newcomer.record, silent);
+    }
+
+    /**
+     * An instance without heartbeats seems live until its probes fail or its session expires. If it was cut off together
+     * with a silent one, that happens within one probe or one timeout.
+     */
+    private boolean mayBeCutOffUnnoticed(RegisteredInstance other, SilentInstance silent) {
+        if (other.lease() != 0 || registeredAt(other) > silent.since) {
+            return false;
+        }
+        long delay = other.instance().checks().stream()
+                .filter(check -> check.kind().isProbed())
+                .mapToLong(check ->
+                        check.definition().intervalMillis() + check.definition().timeoutMillis())
+                .max()
+                .orElse(silent.timeoutMillis);
+        return now - silent.since < delay;
     }
 }

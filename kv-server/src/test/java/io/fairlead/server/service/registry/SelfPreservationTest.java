@@ -9,6 +9,7 @@ import io.fairlead.kv.lease.LeaseExpiryPolicy;
 import io.fairlead.kv.lease.LeaseTimers;
 import io.fairlead.server.RegistryRules;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -672,6 +673,25 @@ class SelfPreservationTest {
 
         assertThat(available(replaced)).isZero();
         assertThat(available(taken)).isZero();
+    }
+
+    @Test
+    void instances_without_heartbeats_that_are_cut_off_together_do_not_replace_each_other() {
+        List<Client> orders = new ArrayList<>();
+        for (int i = 0; i < 5; i++) {
+            orders.add(new Client(
+                    new InstanceBuilder().service("orders").host("h" + i).port(80), 0, 0));
+            run(12);
+        }
+
+        for (Client one : orders) {
+            Instance old = one.record.instance();
+            one.update(
+                    old.silenced(old.withEachCheck(check -> check.asUnreachable("timed out")), SilentState.WITHHELD));
+            run(2);
+        }
+
+        assertThat(available(orders)).isEqualTo(5);
     }
 
     @Test
