@@ -52,7 +52,7 @@ record ServiceReview(
     int review(Service service, Map<String, SilentInstance> silent, Map<String, Long> replacements) {
         int live = 0;
         int unconfirmed = 0;
-        int missing = 0;
+        List<RegisteredInstance> late = new ArrayList<>();
         Set<Long> processes = new HashSet<>();
         List<Newcomer> newcomers = new ArrayList<>();
         for (RegisteredInstance one : service.instances()) {
@@ -62,7 +62,7 @@ record ServiceReview(
             }
             Timer timer = timerOf(one);
             if (timer.lateMillis() <= now) {
-                missing++;
+                late.add(one);
                 if (isRecentlyLate(timer)) {
                     processes.add(processOf.applyAsLong(one));
                 }
@@ -79,6 +79,7 @@ record ServiceReview(
         }
         silent.values().forEach(this::releaseIfAddressIsTaken);
         releaseReplaced(silent.values(), newcomers, replacements);
+        int missing = late.size() - countReplaceable(late, newcomers);
         for (SilentInstance one : silent.values()) {
             if (one.canBeOffered()) {
                 missing++;
@@ -200,12 +201,36 @@ record ServiceReview(
         }
     }
 
-    /** Instances that started together do not replace each other, nor does one that may be cut off too. */
+    /**
+     * Counts the late instances that will be replaced if they become silent. Otherwise a service would seem to have too
+     * few live instances for a part of each deployment.
+     */
+    private int countReplaceable(List<RegisteredInstance> late, List<Newcomer> newcomers) {
+        late.sort(Comparator.comparingLong(RegisteredInstance::createRevision));
+        newcomers.sort(Comparator.comparingLong(Newcomer::registeredAt));
+        int count = 0;
+        for (Newcomer newcomer : newcomers) {
+            if (count < late.size()) {
+                RegisteredInstance one = late.get(count);
+                HeartbeatTimeout timeout = one.instance().silence();
+                long millis = timeout == null ? one.instance().ttlSeconds() * 1000 : timeout.afterMillis();
+                count += isSuccessor(newcomer, one, millis, timerOf(one).lateMillis() - millis) ? 1 : 0;
+            }
+        }
+        return count;
+    }
+
+    /** Instances that started together do not succeed each other. */
+    private boolean isSuccessor(Newcomer newcomer, RegisteredInstance old, long timeoutMillis, long earliestAliveAt) {
+        return newcomer.record.createRevision() > old.createRevision()
+                && newcomer.registeredAt - timeoutMillis / 2 >= registeredAt(old)
+                && newcomer.registeredAt >= earliestAliveAt - window
+                && registeredAt(old) >= newcomer.replacesFrom;
+    }
+
+    /** An instance that may be cut off too replaces nothing. */
     private boolean replaces(Newcomer newcomer, SilentInstance silent) {
-        return newcomer.record.createRevision() > silent.record.createRevision()
-                && newcomer.registeredAt - silent.timeoutMillis / 2 >= registeredAt(silent.record)
-                && newcomer.registeredAt >= silent.earliestAliveAt() - window
-                && registeredAt(silent.record) >= newcomer.replacesFrom
+        return isSuccessor(newcomer, silent.record, silent.timeoutMillis, silent.earliestAliveAt())
                 && newcomer.aliveAt > silent.missingAt()
                 && !mayBeCutOffUnnoticed(newcomer.record, silent);
     }
