@@ -72,11 +72,8 @@ public final class FleetMetrics {
                         ServiceHealth::live),
                 perService(
                         "offered_silent_instances",
-                        "Number of silent instances that callers get because their service has too few live ones."
-                                + " Absent if there are none.",
-                        monitored.stream()
-                                .filter(row -> row.health.offeredSilent() > 0)
-                                .toList(),
+                        "Number of silent instances that callers get because their service has too few live ones.",
+                        monitored,
                         ServiceHealth::offeredSilent),
                 byLabel(
                         "fairlead_registry_services",
