@@ -292,6 +292,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
         final Map<String, NamespaceGuard> guards = new TreeMap<>();
         final Map<Long, Removal> dueLeases = new HashMap<>();
         final Map<InstanceKey, Removal> dueChecks = new HashMap<>();
+        final ConnectionAttempts attempts = new ConnectionAttempts(instance -> connector.apply(instance));
         final SilentInstances silent = new SilentInstances(
                 instance -> connector.apply(instance),
                 this::guardOf,
@@ -356,10 +357,12 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
                     silent.track(record, now, timeoutMillisOf(record.instance()), false);
                 }
             }
+            attempts.forgetOld(now);
             silent.review(new ServiceReview(
                     snapshot,
                     timers,
                     registrations,
+                    attempts,
                     this::processOf,
                     startedAt,
                     now,

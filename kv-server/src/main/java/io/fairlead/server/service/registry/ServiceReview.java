@@ -28,6 +28,7 @@ record ServiceReview(
         RegistrySnapshot snapshot,
         LeaseTimers timers,
         RecentRegistrations registrations,
+        ConnectionAttempts attempts,
         ToLongFunction<RegisteredInstance> processOf,
         long leaderSince,
         long now,
@@ -236,19 +237,15 @@ record ServiceReview(
     }
 
     /**
-     * An instance without heartbeats seems live until its probes fail or its session expires. If it was cut off together
-     * with a silent one, that happens within one probe or one timeout.
+     * An instance without heartbeats seems live until its probes fail or its session expires. Members can reach one that is
+     * probed, so the leader tries. Sessions that are cut off together expire within one timeout.
      */
     private boolean mayBeCutOffUnnoticed(RegisteredInstance other, SilentInstance silent) {
         if (other.lease() != 0 || registeredAt(other) > silent.since) {
             return false;
         }
-        long delay = other.instance().checks().stream()
-                .filter(check -> check.kind().isProbed())
-                .mapToLong(check ->
-                        check.definition().intervalMillis() + check.definition().timeoutMillis())
-                .max()
-                .orElse(silent.timeoutMillis);
-        return now - silent.since < delay;
+        return other.instance().checks().stream().anyMatch(check -> check.kind().isProbed())
+                ? !attempts.hasAcceptedSince(other.instance(), silent.since, now)
+                : now - silent.since < silent.timeoutMillis;
     }
 }
