@@ -46,8 +46,9 @@ class UpgradeTest {
 
     @Test
     void backup_of_the_released_build_is_restored_by_this_build() throws Exception {
-        ExperimentPlan plan = new ExperimentPlan(
-                3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, Duration.ofSeconds(1), 1);
+        // The first release cannot save a backup.
+        Program old = Program.ofBuild(Release.LEVEL_3.jarDirectoryOrSkipTest());
+        ExperimentPlan plan = new ExperimentPlan(3, old, Program.ofThisBuild(), 10, 200, Duration.ofSeconds(1), 1);
 
         Report report =
                 new Experiment(plan, Workloads.REGISTER.create(), Map.of("restore", Nemeses.RESTORE.create())).run();
