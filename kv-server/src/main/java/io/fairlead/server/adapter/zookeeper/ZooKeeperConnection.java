@@ -440,19 +440,19 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
     }
 
     private static boolean isWrite(ByteBuf frame) {
-        return OpCode.isWrite(frame.getInt(Integer.BYTES));
+        return frame.readableBytes() >= FrameDecoder.HEADER_BYTES && OpCode.isWrite(frame.getInt(Integer.BYTES));
     }
 
     private void processNext() {
         ByteBuf in = queued.first();
-        CompletionStage<Boolean> opened = shared.chroots().openFor(in, credentials);
+        boolean isLarge = in.readableBytes() > ZooKeeperLimits.ANONYMOUS_REQUEST.max();
+        int xid = in.readInt(); // First, because these reads reject a request that has no whole header.
+        int code = in.readInt();
+        CompletionStage<Boolean> opened = shared.chroots().openFor(queued.first(), credentials);
         if (opened != null) {
             await(opened, any -> {});
             return;
         }
-        boolean isLarge = in.readableBytes() > ZooKeeperLimits.ANONYMOUS_REQUEST.max();
-        int xid = in.readInt();
-        int code = in.readInt();
         stats.recordOperation(code);
         if (isLarge && !credentials.isUser()) {
             queued.removeFirst();
