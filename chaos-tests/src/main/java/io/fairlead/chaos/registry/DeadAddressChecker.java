@@ -143,11 +143,24 @@ final class DeadAddressChecker {
                 .toList();
     }
 
-    /** Counts the instances that the service of a process misses, and that may still be needed. */
+    /**
+     * Counts the instances that the service of a process misses, and that may still be needed. The registry cannot know
+     * which instance succeeds which, so one whose own successor is cut off may have used up that of another.
+     */
     private long countUnreplaced(DeployedProcess process) {
-        return siblingsOf(process).stream()
-                .filter(other -> isMissing(other) && !hasLiveSuccessor(other))
-                .count();
+        int unreplaced = 0;
+        int replaced = 0;
+        int borrowed = 0;
+        for (DeployedProcess other : siblingsOf(process)) {
+            DeployedProcess successor = other.successor();
+            if (isMissing(other)) {
+                replaced += hasLiveSuccessor(other) ? 1 : 0;
+                unreplaced += hasLiveSuccessor(other) ? 0 : 1;
+            } else if (other.record() == null && successor != null && successor.isCutOff()) {
+                borrowed++;
+            }
+        }
+        return unreplaced + Math.min(replaced, borrowed);
     }
 
     private boolean isMissing(DeployedProcess process) {
