@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -47,8 +48,9 @@ class SilentInstancesTest {
 
     private int listen(String id) {
         try {
-            ports.put(id, new ServerSocket(0, 1000, InetAddress.getLoopbackAddress()));
-            return ports.get(id).getLocalPort();
+            ServerSocket socket = new ServerSocket(0, 1000, InetAddress.getLoopbackAddress());
+            ports.put(id, socket);
+            return socket.getLocalPort();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -56,7 +58,7 @@ class SilentInstancesTest {
 
     private void closePort(String id) {
         try {
-            ports.remove(id).close();
+            Objects.requireNonNull(ports.remove(id)).close();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
