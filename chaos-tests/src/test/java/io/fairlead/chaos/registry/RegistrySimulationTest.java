@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class RegistrySimulationTest {
     static LongStream seeds() {
         // The first two run deployments.
-        return LongStream.of(0, 201097, 3, 11, 19, 1035);
+        return LongStream.of(503058, 201097, 3, 11, 19, 1035);
     }
 
     @ParameterizedTest(name = "seed {0}")

@@ -180,14 +180,16 @@ final class SilentInstances {
             return false;
         }
         LeaseTimers.Timer timer = record.lease() == 0 ? null : review.timers().find(record.lease());
-        if (timer != null && timer.renewedMillis() > silent.since) {
+        // A renewal counts from its arrival, which can be before the instance was found silent.
+        if (timer != null && timer.renewedMillis() > silent.missingAt()) {
             if (instance.isTtlOver()) {
                 // A member that had not applied the record yet has only renewed the lease.
                 decisions.put(key, new Decision(record, null, Registry.HEARTBEATS_RESUMED));
                 silent.capacity = null;
                 return true;
             }
-            silent.dueAt = Long.MIN_VALUE;
+            silent.isLeaseDue = false;
+            silent.dueAt = silent.isCheckDue ? silent.dueAt : Long.MIN_VALUE;
         }
         if (instance.silentState() == SilentState.NONE && silent.dueAt < review.now() - DUE_MILLIS) {
             if (silent.releaseReason != null && instance.isSilent()) {
