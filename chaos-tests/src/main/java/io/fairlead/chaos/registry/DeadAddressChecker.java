@@ -148,9 +148,9 @@ final class DeadAddressChecker {
      * which instance succeeds which, so one whose own successor is cut off may have used up that of another.
      */
     private long countUnreplaced(DeployedProcess process) {
-        int unreplaced = 0;
-        int replaced = 0;
-        int borrowed = 0;
+        long unreplaced = 0;
+        long replaced = 0;
+        long borrowed = 0;
         for (DeployedProcess other : siblingsOf(process)) {
             DeployedProcess successor = other.successor();
             if (isMissing(other)) {
