@@ -22,10 +22,15 @@ final class ConnectionTests {
     private static final long TIMEOUT_MILLIS = 500;
     private static final int MAX_RUNNING = 128;
 
+    /** When more instances are silent, their number alone shows that they may be cut off. */
+    static final int MAX_WAITING = 10_000;
+
     private final InstanceProbe probe;
     private final Worker worker;
-    private final Deque<Runnable> waiting = new ArrayDeque<>();
+    private final Deque<Request> waiting = new ArrayDeque<>();
     private int running;
+
+    private record Request(Instance instance, CompletableFuture<Reachability> result) {}
 
     ConnectionTests(InstanceProbe probe, Worker worker) {
         this.probe = probe;
@@ -36,12 +41,15 @@ final class ConnectionTests {
     CompletionStage<Reachability> test(Instance instance) {
         CompletableFuture<Reachability> result = new CompletableFuture<>();
         worker.execute(() -> {
-            Runnable start = () -> start(instance, result);
+            Request request = new Request(instance, result);
             // A decision waits for the first attempt, which is the one before the record says that it is silent.
             if (instance.isSilent()) {
-                waiting.addLast(start);
+                waiting.addLast(request);
             } else {
-                waiting.addFirst(start);
+                waiting.addFirst(request);
+            }
+            if (waiting.size() > MAX_WAITING) {
+                waiting.removeLast().result.complete(Reachability.UNKNOWN);
             }
             startWaiting();
         });
@@ -51,16 +59,16 @@ final class ConnectionTests {
     private void startWaiting() {
         while (!waiting.isEmpty() && running < Math.min(MAX_RUNNING, probe.capacity() / 4)) {
             running++;
-            waiting.removeFirst().run();
+            start(waiting.removeFirst());
         }
     }
 
-    private void start(Instance instance, CompletableFuture<Reachability> result) {
-        var unused = completedFuture(instance)
+    private void start(Request request) {
+        var unused = completedFuture(request.instance)
                 .thenCompose(this::connect)
                 .whenCompleteAsync(
                         (reachability, failure) -> {
-                            result.complete(failure == null ? reachability : Reachability.UNKNOWN);
+                            request.result.complete(failure == null ? reachability : Reachability.UNKNOWN);
                             running--;
                             startWaiting();
                         },

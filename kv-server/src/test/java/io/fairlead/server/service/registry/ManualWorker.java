@@ -5,7 +5,7 @@ import io.fairlead.raft.spi.Worker;
 import java.time.Duration;
 
 /** A clock that a test advances, and a worker that runs tasks at once and never runs timers. */
-final class ManualWorker implements Worker, Clock {
+public final class ManualWorker implements Worker, Clock {
     private long nanos = -5_000_000_000L;
     private long wallMillis = 1_000_000;
 
