@@ -308,8 +308,8 @@ public enum Setting implements Option {
             NUMBER,
             "3",
             "Self-preservation starts only if more than this number of instances in a namespace are missing"
-                    + " or were recently removed. This keeps a few failures in a small namespace from"
-                    + " starting it."),
+                    + " or were recently removed, or if a service with too few live instances has a silent one that"
+                    + " accepts connections."),
     REGISTRY_SELF_PRESERVATION_WINDOW(
             OptionGroup.REGISTRY,
             DURATION,

@@ -102,7 +102,7 @@ final class SelfPreservationFlag {
         for (Hold hold : state.filter(one -> !logged.has(one.namespace())).holds()) {
             LOG.warn(
                     "self-preservation started, removal of instances is suspended because too many missed their"
-                            + " heartbeats or failed their checks at once: namespace={} held={} of={}",
+                            + " heartbeats or failed their checks at once, in the namespace or in one service: namespace={} held={} of={}",
                     hold.namespace(),
                     hold.held(),
                     hold.total());
