@@ -20,7 +20,13 @@ import java.util.function.BooleanSupplier;
  */
 final class LeaseDemo {
     private static final long TIMEOUT_SECONDS = 30;
-    private static final long GRACE_SECONDS = 2;
+
+    /**
+     * How late a lease may expire if its leader crashes, by docs/reference/guarantees.md: 0.5 s as always, 1.5 s and 1.125
+     * election timeouts for the leader change, and 1 s for the crash.
+     */
+    private static final double GRACE_SECONDS = 3.2;
+
     private static final long RETRY_NANOS = 50_000_000;
 
     private final LocalCluster cluster;
@@ -59,8 +65,8 @@ final class LeaseDemo {
                     seconds, LeaseDemoService.TTL_SECONDS, discovered.get("payments"));
             if (seconds > LeaseDemoService.TTL_SECONDS + GRACE_SECONDS || discovered.size() != 1) {
                 throw new LocalCluster.ClusterException(
-                        "expected only payments to remain within the lease TTL; registered after " + seconds + " s: "
-                                + describeDiscoveredServices());
+                        "expected only payments to remain soon after the lease TTL; registered after " + seconds
+                                + " s: " + describeDiscoveredServices());
             }
         } catch (IOException e) {
             throw new LocalCluster.ClusterException("cannot start a demo service: " + e.getMessage());
