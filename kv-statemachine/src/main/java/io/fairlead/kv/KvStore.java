@@ -332,6 +332,11 @@ public final class KvStore {
         return withCurrentView(view -> StoreHash.hash(view, rest -> TableHash.addTablesToHash(rest, view)));
     }
 
+    /** Like {@link #hash()}, but without the lease clock, so that it stays the same until something is written. */
+    public long dataHash() {
+        return withCurrentView(view -> StoreHash.hash(view, rest -> TableHash.addTablesWithoutLeaseClock(rest, view)));
+    }
+
     /**
      * Starts a backup of the current state of the whole store, in etcd's database format.
      *

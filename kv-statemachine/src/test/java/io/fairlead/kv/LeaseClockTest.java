@@ -311,6 +311,7 @@ class LeaseClockTest {
         assertThat(store().alarms()).hasSize(1);
         long revision = store().currentRevision();
         long hash = store().hash();
+        long dataHash = store().dataHash();
 
         advance(60);
         cluster.member(3).restart();
@@ -318,6 +319,7 @@ class LeaseClockTest {
         assertThat(store().lease(-1).orElseThrow().remainingSeconds()).isBetween(HOUR - 60, HOUR - 58);
         assertThat(store().currentRevision()).isEqualTo(revision);
         assertThat(store().hash()).isNotEqualTo(hash);
+        assertThat(store().dataHash()).isEqualTo(dataHash);
         assertThat(cluster.members).allMatch(member -> member.machine.store().hash() == store().hash());
     }
 

@@ -13,6 +13,15 @@ public final class TableHash {
 
     /** Adds the unversioned tables of a view to {@code hash}. The caller must hold a reference to the view. */
     public static void addTablesToHash(Checksum hash, View view) {
+        addTablesWithoutLeaseClock(hash, view);
+        LeaseClock clock = view.inMemoryTable(LeaseClock.class);
+        if (!clock.equals(LeaseClock.UNUSED)) { // Releases without the clock must get the same hash.
+            hash.update(LeaseClockTable.encode(clock));
+        }
+    }
+
+    /** Like {@link #addTablesToHash}, but without the lease clock, which also advances while nobody writes. */
+    public static void addTablesWithoutLeaseClock(Checksum hash, View view) {
         view.inMemoryTable(RaisedAlarms.class).alarms().forEach(alarm -> hash.update(alarm.toByteArray()));
         view.inMemoryTable(RaisedAlarms.class).origins().forEach(origin -> hash.update(origin.toByteArray()));
         view.inMemoryTable(NamedMembers.class).members().forEach(member -> hash.update(member.toByteArray()));
@@ -24,10 +33,6 @@ public final class TableHash {
             hash.update(key);
             hash.update(record);
         });
-        LeaseClock clock = view.inMemoryTable(LeaseClock.class);
-        if (!clock.equals(LeaseClock.UNUSED)) { // Releases without the clock must get the same hash.
-            hash.update(LeaseClockTable.encode(clock));
-        }
         addFamilyToHash(hash, view, Family.LEASE);
         addFamilyToHash(hash, view, Family.ATTACHED);
     }

@@ -118,7 +118,7 @@ record MaintenanceService(Replica replica, EtcdResponder responder) {
                 Freshness.LOCAL,
                 Length.LONG,
                 store -> HashResponse.newBuilder()
-                        .setHash(Long.hashCode(store.hash()))
+                        .setHash(Long.hashCode(store.dataHash()))
                         .setHeader(responder.header())
                         .build());
     }
