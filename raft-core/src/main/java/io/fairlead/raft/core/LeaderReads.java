@@ -7,18 +7,17 @@ import java.util.List;
 /**
  * Serves linearizable reads on the leader, from its lease or with ReadIndex rounds (dissertation §6.4).
  *
- * <p>A round that closely follows another contacts only the quorum that confirmed the previous one. In case one of
- * those members fails, the next heartbeat is sent early; it asks all peers to confirm the pending round.
+ * <p>A round that closely follows another contacts only the quorum that confirmed the previous one. If one of those
+ * members is late, the other peers are asked too.
  */
 final class LeaderReads {
     /**
-     * The rate of read rounds, per heartbeat interval, from which only a quorum is contacted. At lower rates, the early
-     * heartbeats would cost more than is saved.
+     * A round that starts within the heartbeat interval divided by this contacts only a quorum. If one of those peers does
+     * not respond, the same time passes until the others are asked.
      */
-    private static final int BUSY_ROUNDS_PER_HEARTBEAT = 50;
+    private static final int HEARTBEAT_DIVISOR = 10;
 
-    /** If a contacted peer does not respond, a read is delayed by at most the heartbeat interval divided by this. */
-    private static final int EARLY_HEARTBEAT_DIVISOR = 10;
+    private static final long NONE = Long.MAX_VALUE;
 
     private final RaftServer server;
     private final Leadership leadership;
@@ -26,6 +25,7 @@ final class LeaderReads {
     private final LeaderLease lease;
     private final ReadRounds rounds = new ReadRounds();
     private long confirmedNanos = Progress.NEVER;
+    private long askOthersNanos = NONE;
 
     LeaderReads(RaftServer server, Leadership leadership) {
         this.server = server;
@@ -53,6 +53,11 @@ final class LeaderReads {
         return rounds.hasRoundInFlight() ? rounds.currentRound() : 0;
     }
 
+    /** Returns when the peers that the round in flight has left out are asked too. */
+    long deadline() {
+        return askOthersNanos;
+    }
+
     /** Serves a read from the lease, or queues it for the next round. For a local read, {@code peer} is this member. */
     void serveOrQueueRead(long peer, long id, long now) {
         if (lease.validateLease(now)) {
@@ -67,17 +72,22 @@ final class LeaderReads {
      * its own term. Until then its commit index may lag, and a read could miss a completed write (§8).
      */
     void startReadRound(long now) {
+        if (now >= askOthersNanos) {
+            askOthersNanos = NONE;
+            for (Progress progress : leadership.peerProgress()) {
+                leadership.sendHeartbeat(progress, now);
+            }
+        }
         if (!leadership.hasCommittedInTerm() || !rounds.startRound(server.log.commitIndex())) {
             return;
         }
-        long interval = server.settings.heartbeatIntervalNanos();
-        boolean isBusy =
-                confirmedNanos != Progress.NEVER && now - confirmedNanos <= interval / BUSY_ROUNDS_PER_HEARTBEAT;
+        long delayNanos = server.settings.heartbeatIntervalNanos() / HEARTBEAT_DIVISOR;
+        boolean isBusy = confirmedNanos != Progress.NEVER && now - confirmedNanos < delayNanos;
         for (Progress progress : leadership.peerProgress()) {
             if (!isBusy || progress.inLastReadQuorum) {
                 leadership.sendHeartbeat(progress, now);
             } else {
-                leadership.scheduleHeartbeat(now + interval / EARLY_HEARTBEAT_DIVISOR);
+                askOthersNanos = now + delayNanos;
             }
         }
         completeConfirmedReads(now);
@@ -90,6 +100,7 @@ final class LeaderReads {
             return;
         }
         confirmedNanos = now;
+        askOthersNanos = NONE;
         for (Progress progress : leadership.peerProgress()) {
             progress.inLastReadQuorum = progress.ackedRound >= rounds.currentRound();
         }

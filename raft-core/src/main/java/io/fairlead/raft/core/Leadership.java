@@ -41,7 +41,9 @@ final class Leadership {
     private final LeaderReads reads;
     private final SnapshotOffers snapshots;
     private final LogReplicator replication;
+    private final BackToBackWrites writes;
     private final CommitNotifier commitNotifier;
+    private final DeferredAppends deferredAppends;
     private final LeaderQuiescence quiescence;
     private final LeadershipTransfer transfer;
     private final MembershipChange membership;
@@ -60,7 +62,9 @@ final class Leadership {
         this.reads = new LeaderReads(server, this);
         this.snapshots = new SnapshotOffers(server, this);
         this.replication = new LogReplicator(server, this);
-        this.commitNotifier = new CommitNotifier(server);
+        this.writes = new BackToBackWrites(server);
+        this.commitNotifier = new CommitNotifier(server, writes);
+        this.deferredAppends = new DeferredAppends(server, this, writes);
         this.quiescence = new LeaderQuiescence(server, this, now);
         this.transfer = new LeadershipTransfer(server, this);
         this.membership = new MembershipChange(server, this);
@@ -141,9 +145,11 @@ final class Leadership {
         return heartbeatDeadline;
     }
 
-    /** Returns the time of the next heartbeat, transfer timeout or commit notification. */
+    /** Returns the time of the next heartbeat, repeated read round, transfer timeout or delayed message. */
     long nextDeadline() {
-        return Math.min(heartbeatDeadline, Math.min(transfer.deadline(), commitNotifier.notificationDeadline()));
+        return Math.min(
+                Math.min(Math.min(heartbeatDeadline, reads.deadline()), deferredAppends.deadline()),
+                Math.min(transfer.deadline(), commitNotifier.notificationDeadline()));
     }
 
     /** Records that a request on {@code peer} is waiting for {@code index} to be committed. */
@@ -425,6 +431,10 @@ final class Leadership {
     void commitTo(long index, long now) {
         Invariant.checkAtMost("first index of the term", termStartIndex, "new commit index", index);
         log.commitTo(index);
+        for (Progress progress : peers) {
+            progress.inLastCommitQuorum = progress.acknowledgedIndex() >= index
+                    && server.configuration().voters().contains(progress.peer);
+        }
         server.history.onCommitted();
         if (!heldProposals.isEmpty() && !server.history.isProvisional()) {
             heldProposals.forEach(this::append);
@@ -463,8 +473,12 @@ final class Leadership {
     void replicate(long now) {
         quiescence.unquiesceIfActive(now);
         reads.startReadRound(now);
+        writes.update(now);
+        deferredAppends.update(now);
         for (Progress progress : peers) {
-            replication.replicateTo(progress, now);
+            if (!progress.isDeferred) {
+                replication.replicateTo(progress, now);
+            }
         }
         commitNotifier.sendCommitIndex(peers, now);
     }

@@ -66,6 +66,12 @@ final class Progress {
     /** Whether this peer was in the quorum that confirmed the last read round. */
     boolean inLastReadQuorum;
 
+    /** Whether this peer was in the quorum that committed the newest committed entry. */
+    boolean inLastCommitQuorum;
+
+    /** Whether {@link DeferredAppends} holds back this peer's new entries. */
+    boolean isDeferred;
+
     /** The index of the entry that removes this peer, or {@code Long.MAX_VALUE} while it is a member. */
     long removalIndex = Long.MAX_VALUE;
     /** The time at which the leader stops trying to notify this peer of its removal. */
@@ -134,6 +140,14 @@ final class Progress {
     /** Returns whether the peer was removed, and is tracked only until it has been notified. */
     boolean isBeingRemoved() {
         return removalIndex != Long.MAX_VALUE;
+    }
+
+    /**
+     * Returns whether the peer needs the commit index immediately: a request is waiting for it there, or it commits a
+     * configuration, after which this leader may send the peer nothing more.
+     */
+    boolean isWaitingForCommit(long configurationIndex) {
+        return commitSent < Math.max(commitAwaited, configurationIndex);
     }
 
     /** Restarts the snapshot timeout, because the peer has reported progress. */

@@ -25,7 +25,7 @@ class CommitNotifierTest {
     @Test
     void commit_of_an_infrequent_write_is_sent_to_followers_immediately() {
         for (int i = 0; i < 20; i++) {
-            cluster.advanceClock(2 * ScriptedCluster.MILLIS).propose(1).runUntilIdle();
+            cluster.advanceClock(3 * ScriptedCluster.MILLIS).propose(1).runUntilIdle();
 
             assertThat(commitLagOf(2)).isZero();
         }
@@ -40,8 +40,8 @@ class CommitNotifierTest {
     }
 
     @Test
-    void last_commit_of_a_burst_reaches_followers_within_two_milliseconds() {
-        writeInALoop().runFor(2 * ScriptedCluster.MILLIS);
+    void last_commit_of_a_burst_reaches_followers_within_five_milliseconds() {
+        writeInALoop().runFor(5 * ScriptedCluster.MILLIS);
 
         assertThat(commitLagOf(2)).isZero();
         assertThat(commitLagOf(3)).isZero();
@@ -50,7 +50,7 @@ class CommitNotifierTest {
 
     @Test
     void commit_notification_is_immediate_again_after_a_pause() {
-        writeInALoop().runFor(2 * ScriptedCluster.MILLIS).propose(1).runUntilIdle();
+        writeInALoop().runFor(5 * ScriptedCluster.MILLIS).propose(1).runUntilIdle();
 
         assertThat(commitLagOf(2)).isZero();
     }
@@ -60,7 +60,7 @@ class CommitNotifierTest {
         writeInALoop().propose(2).runUntilIdle();
 
         assertThat(commitLagOf(2)).isZero();
-        assertThat(commitLagOf(3)).isOne();
+        assertThat(commitLagOf(3)).isPositive();
     }
 
     @Test

@@ -141,6 +141,20 @@ class ReadScenariosTest {
     }
 
     @Test
+    void round_that_a_quorum_confirms_in_time_sends_nothing_to_the_others_later() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3)
+                .runFor(ScriptedCluster.HEARTBEAT)
+                .startRead(1, 1)
+                .runUntilIdle()
+                .clearSentMessages();
+
+        cluster.startRead(1, 2).runUntilIdle().runFor(ScriptedCluster.HEARTBEAT / 5);
+
+        assertThat(cluster.member(1).reads).containsKey(2L);
+        assertThat(cluster.sent).filteredOn(Heartbeat.class::isInstance).hasSize(1);
+    }
+
+    @Test
     void read_round_after_an_idle_period_contacts_all_followers() {
         ScriptedCluster cluster = ScriptedCluster.withLeader(3)
                 .startRead(1, 1)
