@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CallerExecutor {
     private static final ThreadLocal<@Nullable Binding> CURRENT = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Executor> OWN_LOOP = new ThreadLocal<>();
 
     /** The thread is that of an event loop, and otherwise null. */
     private record Binding(Executor executor, @Nullable Thread thread) {}
@@ -26,7 +27,10 @@ public final class CallerExecutor {
 
     /** Makes an executor that has one thread the place where the calls of its own tasks resume. They must never block. */
     public static void bind(Executor loop) {
-        loop.execute(() -> CURRENT.set(new Binding(loop, Thread.currentThread())));
+        loop.execute(() -> {
+            CURRENT.set(new Binding(loop, Thread.currentThread()));
+            OWN_LOOP.set(loop);
+        });
     }
 
     /** Wraps a pool so that the calls of its tasks resume in it, for requests that have no event loop of their own. */
@@ -43,6 +47,11 @@ public final class CallerExecutor {
     public static @Nullable Executor current() {
         Binding binding = CURRENT.get();
         return binding == null ? null : binding.executor;
+    }
+
+    /** {@return the event loop that runs on this thread, wherever its calls resume; null if there is none} */
+    public static @Nullable Executor ownLoop() {
+        return OWN_LOOP.get();
     }
 
     /** {@return whether this thread is an event loop, which all of its clients wait for} */

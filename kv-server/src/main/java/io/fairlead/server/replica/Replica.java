@@ -82,6 +82,7 @@ public final class Replica implements AutoCloseable {
     private static final int READER_THREADS = 2;
 
     private final RaftGroup<KvResult> group;
+    private final ProposalQueue proposals;
     private final Barriers barriers;
     private final KvStore store;
     private final Watches watches;
@@ -161,6 +162,7 @@ public final class Replica implements AutoCloseable {
         this.environment = environment;
         this.writeThrottle = new FloodGate(environment.nanoTime());
         this.group = group;
+        this.proposals = new ProposalQueue(group);
         this.barriers = new GroupBarriers(group);
         this.store = machine.store();
         this.watches = machine.watches();
@@ -216,7 +218,7 @@ public final class Replica implements AutoCloseable {
         void propose(KvCommand.Origin author) {
             startNanos = System.nanoTime();
             var command = KvCommand.encode(kind, author, request);
-            Runnable propose = () -> group.propose(group.newProposal(command), this);
+            Runnable propose = () -> proposals.add(group.newProposal(command), this);
             FloodGate.Lane lane = caller.lane();
             if (lane == null) {
                 propose.run();

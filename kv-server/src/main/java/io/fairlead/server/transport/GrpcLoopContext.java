@@ -13,7 +13,7 @@ import java.util.Set;
 final class GrpcLoopContext {
     private final EventLoop loop;
     private final ResponseQueue responseQueue;
-    private final ReadBarrierBatcher barriers;
+
     private final DeadlineTracker deadlines;
     private final LeaderLossMonitor leaderMonitor;
 
@@ -22,7 +22,7 @@ final class GrpcLoopContext {
     GrpcLoopContext(EventLoop loop, LeaderLossMonitor.LeaderSource leaderSource) {
         this.loop = loop;
         this.responseQueue = new ResponseQueue(loop);
-        this.barriers = new ReadBarrierBatcher(loop);
+
         this.deadlines = new DeadlineTracker(loop);
         this.leaderMonitor = new LeaderLossMonitor(loop, leaderSource);
     }
@@ -30,11 +30,6 @@ final class GrpcLoopContext {
     /** Returns the response queue, which any thread may use. */
     ResponseQueue responseQueue() {
         return responseQueue;
-    }
-
-    /** Returns the barrier batcher for linearizable reads, which any thread may use. */
-    ReadBarrierBatcher barriers() {
-        return barriers;
     }
 
     DeadlineTracker deadlines() {

@@ -2,7 +2,6 @@ package io.fairlead.server.transport;
 
 import io.fairlead.server.limits.LimitExceededException;
 import io.fairlead.server.limits.MemoryBudget;
-import io.fairlead.server.replica.Barriers;
 import io.fairlead.server.replica.BuiltInCaller;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.FloodGate;
@@ -17,7 +16,6 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.net.InetSocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -365,11 +363,6 @@ final class GrpcStream implements BuiltInCaller, RequestAdmission.Listener {
     @Override
     public FloodGate.Lane lane() {
         return connection.lane();
-    }
-
-    @Override
-    public void afterReadBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
-        connection.loop().barriers().afterBarrier(barriers, then);
     }
 
     @Override

@@ -258,6 +258,11 @@ public final class Group<R> implements RaftGroup<R> {
         }
     }
 
+    /** Runs code that makes several proposals, and wakes the loop after the last, so that they share a round. */
+    public void proposeTogether(Runnable proposals) {
+        inbox.wakeOnceAfter(proposals);
+    }
+
     private NotAcceptedException tooLargeException(int bytes) {
         return new NotAcceptedException(
                 Refusal.TOO_LARGE,

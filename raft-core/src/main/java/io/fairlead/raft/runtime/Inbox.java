@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +39,11 @@ final class Inbox implements FailureHandler {
     private final AtomicInteger remainingBatchCapacity = new AtomicInteger();
     /** The number of proposals from completion callbacks that have not woken the loop yet. Only the applier uses it. */
     private int callbackProposals;
+
+    /** The thread that is in {@link #wakeOnceAfter}. Only that one uses {@link #isWakeUpOwed}. */
+    private final AtomicReference<@Nullable Thread> batchingThread = new AtomicReference<>();
+
+    private boolean isWakeUpOwed;
 
     /** An input that stops the group, for example after a failure or the removal of this member. */
     record Stop(Throwable cause) {}
@@ -74,7 +81,29 @@ final class Inbox implements FailureHandler {
     void queueProposal(Proposal<?> proposal, boolean fromCallback) {
         stage.offerWithoutWakeUp(proposal);
         if (fromCallback ? countCallbackProposal() : !tryDeferWakeUp()) {
-            stage.wakeWorker();
+            if (batchingThread.get() == Thread.currentThread()) {
+                isWakeUpOwed = true;
+            } else {
+                stage.wakeWorker();
+            }
+        }
+    }
+
+    /** Runs code whose proposals wake the loop only when it has returned. One thread at a time can do so. */
+    void wakeOnceAfter(Runnable proposals) {
+        if (!batchingThread.compareAndSet(null, Thread.currentThread())) {
+            proposals.run();
+            return;
+        }
+        try {
+            proposals.run();
+        } finally {
+            boolean mustWake = isWakeUpOwed;
+            isWakeUpOwed = false;
+            batchingThread.set(null);
+            if (mustWake) {
+                stage.wakeWorker();
+            }
         }
     }
 

@@ -80,6 +80,18 @@ class InboxTest {
     }
 
     @Test
+    void proposals_that_are_made_together_wake_the_loop_after_the_last() {
+        inbox.wakeOnceAfter(() -> {
+            inbox.queueProposal(newProposal(), false);
+            worker.advanceTime(1);
+            inbox.queueProposal(newProposal(), false);
+        });
+        worker.advanceTime(1);
+
+        assertThat(steps).containsExactly(2);
+    }
+
+    @Test
     void deferred_proposals_and_reads_are_delivered_with_the_next_message() {
         inbox.setWakeOnRequests(2, false);
         inbox.queueProposal(newProposal(), false);

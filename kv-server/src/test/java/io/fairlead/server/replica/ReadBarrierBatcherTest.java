@@ -1,8 +1,7 @@
-package io.fairlead.server.transport;
+package io.fairlead.server.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fairlead.server.replica.Barriers;
 import io.netty.util.concurrent.DefaultEventExecutor;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;

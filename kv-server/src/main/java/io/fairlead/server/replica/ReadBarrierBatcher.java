@@ -1,9 +1,8 @@
-package io.fairlead.server.transport;
+package io.fairlead.server.replica;
 
-import io.fairlead.server.replica.Barriers;
-import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * iteration. Otherwise the first read would wake the Raft group and use a quorum round trip alone. The reads resume in
  * a later iteration of the same loop.
  *
- * <p><b>Threads:</b> any; only calls on the loop are batched.
+ * <p><b>Threads:</b> the loop.
  */
 final class ReadBarrierBatcher {
     /**
@@ -20,17 +19,17 @@ final class ReadBarrierBatcher {
      */
     static final int MAX_BATCHED_READS = 4096;
 
-    private final EventExecutor loop;
+    private final Executor loop;
     private int batchedReads;
     private List<Consumer<@Nullable Throwable>> currentBatch = new ArrayList<>();
 
-    ReadBarrierBatcher(EventExecutor loop) {
+    ReadBarrierBatcher(Executor loop) {
         this.loop = loop;
     }
 
-    /** Implements {@link io.fairlead.server.replica.Caller#afterReadBarrier}. */
+    /** Implements {@link Caller#afterReadBarrier}. */
     void afterBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
-        if (!loop.inEventLoop() || batchedReads >= MAX_BATCHED_READS) {
+        if (batchedReads >= MAX_BATCHED_READS) {
             barriers.begin().whenComplete((any, failure) -> then.accept(failure));
             return;
         }
