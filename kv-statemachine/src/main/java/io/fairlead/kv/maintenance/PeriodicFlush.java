@@ -15,7 +15,13 @@ import org.slf4j.LoggerFactory;
  */
 final class PeriodicFlush {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicFlush.class);
-    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** While entries arrive, only every this many checks flush. */
+    static final int CHECKS_PER_FLUSH = 10;
+
+    /** A store that has applied fewer entries between two checks is idle. */
+    private static final long MIN_BUSY_ENTRIES = 20;
 
     /** Fewer entries are replayed quickly, and flushing them would create many small files. */
     static final long MIN_ENTRIES = 2_000;
@@ -23,6 +29,9 @@ final class PeriodicFlush {
     private final KvStore store;
     private final Worker worker;
     private long appliedAtLastCheck;
+    private long appliedAtLastPeriod;
+    private int checks;
+    private boolean wasBusy;
 
     PeriodicFlush(KvStore store, Worker worker) {
         this.store = store;
@@ -38,15 +47,25 @@ final class PeriodicFlush {
         });
     }
 
-    /** Leaves it to RocksDB if that has flushed since the last check, as it does under a high load. */
+    /**
+     * Leaves it to RocksDB if that has flushed in this period, as it does under a high load. When a burst has ended, it
+     * does not wait for the end of the period, so that the memory of the memtables is freed.
+     */
     private void check() {
         try {
             long applied = store.appliedIndex();
-            long flushed = store.flushedIndex();
-            if (applied - flushed >= MIN_ENTRIES && flushed <= appliedAtLastCheck) {
-                store.startFlush();
-            }
+            boolean isBusy = applied - appliedAtLastCheck >= MIN_BUSY_ENTRIES;
+            boolean hasBurstEnded = wasBusy && !isBusy;
+            boolean endsPeriod = ++checks % CHECKS_PER_FLUSH == 0;
+            wasBusy = isBusy;
             appliedAtLastCheck = applied;
+            if (hasBurstEnded || endsPeriod) {
+                long flushed = store.flushedIndex();
+                if (applied - flushed >= MIN_ENTRIES && (hasBurstEnded || flushed <= appliedAtLastPeriod)) {
+                    store.startFlush();
+                }
+                appliedAtLastPeriod = endsPeriod ? applied : appliedAtLastPeriod;
+            }
         } catch (StorageException e) {
             LOG.warn("cannot flush the store; a start after a crash will take longer: {}", e.getMessage());
         }

@@ -48,16 +48,16 @@ class PeriodicFlushTest {
         new PeriodicFlush(machine.store(), worker).start();
 
         for (int round = 1; round <= 2; round++) {
-            applyPuts(machine, PeriodicFlush.MIN_ENTRIES);
-            scheduled.remove().run();
-            assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
-                while (machine.store().flushedIndex() < machine.store().appliedIndex()) {
-                    TimeUnit.MILLISECONDS.sleep(1);
-                }
-            });
+            for (int check = 0; check < PeriodicFlush.CHECKS_PER_FLUSH; check++) {
+                applyPuts(machine, PeriodicFlush.MIN_ENTRIES / PeriodicFlush.CHECKS_PER_FLUSH);
+                scheduled.remove().run();
+            }
+            awaitFlush(machine);
         }
         applyPuts(machine, PeriodicFlush.MIN_ENTRIES - 1);
-        scheduled.remove().run();
+        for (int check = 0; check < PeriodicFlush.CHECKS_PER_FLUSH; check++) {
+            scheduled.remove().run();
+        }
         machine.closeWithoutFlush();
 
         scheduled.remove().run();
@@ -65,6 +65,28 @@ class PeriodicFlushTest {
         try (KvStateMachine reopened = KvStateMachine.open(directory, KvOptions.defaults())) {
             assertThat(reopened.durableIndex()).isEqualTo(2 * PeriodicFlush.MIN_ENTRIES);
         }
+    }
+
+    @Test
+    void burst_is_flushed_as_soon_as_it_has_ended(@TempDir Path directory) {
+        try (KvStateMachine machine = KvStateMachine.open(directory, KvOptions.defaults())) {
+            new PeriodicFlush(machine.store(), worker).start();
+            applyPuts(machine, PeriodicFlush.MIN_ENTRIES);
+            scheduled.remove().run();
+            assertThat(machine.store().flushedIndex()).isZero();
+
+            scheduled.remove().run();
+
+            awaitFlush(machine);
+        }
+    }
+
+    private static void awaitFlush(KvStateMachine machine) {
+        assertTimeoutPreemptively(Duration.ofSeconds(60), () -> {
+            while (machine.store().flushedIndex() < machine.store().appliedIndex()) {
+                TimeUnit.MILLISECONDS.sleep(1);
+            }
+        });
     }
 
     private static void applyPuts(KvStateMachine machine, long count) {
