@@ -88,6 +88,9 @@ public final class LeaseKeeper implements AutoCloseable {
     private final QuorumClock leaseClock;
     private @Nullable LeaseLeader leader;
 
+    /** Set before a leader reads the leases, so it finds in the store each change that it is not told of. */
+    private volatile boolean mayLead;
+
     /**
      * Creates a keeper and starts it immediately.
      *
@@ -131,11 +134,15 @@ public final class LeaseKeeper implements AutoCloseable {
         electionMillis = config.electionTimeout().toMillis();
         leaseClock = new QuorumClock(
                 clock::nanoTime, MAX_CONFIRMATION_GAP, Duration.ofMillis(Math.max(MIN_GRACE_MILLIS, electionMillis)));
-        store.onLeaseChanges(changes -> worker.execute(() -> {
-            if (leader != null) {
-                leader.onLeaseChanges(changes);
+        store.onLeaseChanges(changes -> {
+            if (mayLead) {
+                worker.execute(() -> {
+                    if (leader != null) {
+                        leader.onLeaseChanges(changes);
+                    }
+                });
             }
-        }));
+        });
         group.setLeaderQueryHandler(this::handleQuery);
         group.addListener(new LeadershipListener());
     }
@@ -265,12 +272,14 @@ public final class LeaseKeeper implements AutoCloseable {
         @Override
         public void onRoleChanged(Role role, long term, long leaderId, String reason) {
             if (role != Role.LEADER) {
+                mayLead = false;
                 worker.execute(LeaseKeeper.this::stopLeading);
             }
         }
 
         @Override
         public void onLeaderReady(long term) {
+            mayLead = true;
             worker.execute(() -> startLeading(term));
         }
     }
