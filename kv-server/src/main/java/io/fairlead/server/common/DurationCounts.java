@@ -11,12 +11,18 @@ import java.util.concurrent.atomic.LongAdder;
 public final class DurationCounts {
     private static final double NANOS_PER_SECOND = 1e9;
 
+    private final double valuesPerUnit;
     private final double[] upperBounds;
     private final LongAdder[] counts;
     private final LongAdder sumNanos = new LongAdder();
 
     /** Creates a histogram with buckets up to these ascending numbers of seconds, and one for longer durations. */
     public DurationCounts(double... boundsSeconds) {
+        this(boundsSeconds, NANOS_PER_SECOND);
+    }
+
+    private DurationCounts(double[] boundsSeconds, double valuesPerUnit) {
+        this.valuesPerUnit = valuesPerUnit;
         upperBounds = Arrays.copyOf(boundsSeconds, boundsSeconds.length + 1);
         upperBounds[boundsSeconds.length] = Double.POSITIVE_INFINITY;
         counts = new LongAdder[upperBounds.length];
@@ -25,14 +31,23 @@ public final class DurationCounts {
 
     /** Creates a histogram in which each bound is twice the one before. */
     public static DurationCounts doubling(double firstSeconds, int bounds) {
-        double[] seconds = new double[bounds];
-        Arrays.setAll(seconds, i -> Math.scalb(firstSeconds, i));
-        return new DurationCounts(seconds);
+        return new DurationCounts(doublingBounds(firstSeconds, bounds));
+    }
+
+    /** Creates a histogram of plain numbers instead of durations, with the bounds 1, 2, 4 and so on. */
+    public static DurationCounts ofNumbers(int bounds) {
+        return new DurationCounts(doublingBounds(1, bounds), 1);
+    }
+
+    private static double[] doublingBounds(double first, int count) {
+        double[] bounds = new double[count];
+        Arrays.setAll(bounds, i -> Math.scalb(first, i));
+        return bounds;
     }
 
     /** Records a duration. */
     public void record(long nanos) {
-        double seconds = nanos / NANOS_PER_SECOND;
+        double seconds = nanos / valuesPerUnit;
         int bucket = 0;
         while (seconds > upperBounds[bucket]) {
             bucket++;
@@ -58,6 +73,6 @@ public final class DurationCounts {
 
     /** Returns the sum of all durations. */
     public double sumSeconds() {
-        return sumNanos.sum() / NANOS_PER_SECOND;
+        return sumNanos.sum() / valuesPerUnit;
     }
 }
