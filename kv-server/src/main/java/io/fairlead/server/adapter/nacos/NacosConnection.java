@@ -9,12 +9,14 @@ import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Responses;
 import io.fairlead.server.service.registry.Instance;
 import io.fairlead.server.service.registry.InstanceKey;
+import io.fairlead.server.service.registry.ServiceKey;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,6 +52,9 @@ final class NacosConnection {
 
     /** The ephemeral instances registered on this connection. */
     private final Map<InstanceKey, OwnedInstance> instances = new ConcurrentHashMap<>();
+
+    /** Their keys by service, because each request concerns one service, and a client can have thousands. */
+    private final Map<ServiceKey, Set<InstanceKey>> keysByService = new ConcurrentHashMap<>();
 
     /** By user. Each request has its own credentials, so one connection can carry those of several users. */
     private final Map<String, ClientOwner> owners = new ConcurrentHashMap<>();
@@ -111,13 +116,33 @@ final class NacosConnection {
         return Collections.unmodifiableMap(instances);
     }
 
+    /** The ephemeral instances of one service. */
+    List<OwnedInstance> instancesOf(ServiceKey service) {
+        List<OwnedInstance> found = new ArrayList<>();
+        for (InstanceKey key : keysByService.getOrDefault(service, Set.of())) {
+            OwnedInstance owned = instances.get(key);
+            if (owned != null) {
+                found.add(owned);
+            }
+        }
+        return found;
+    }
+
     /** Records an instance of the running {@linkplain #update update}, which has reserved memory for it. */
     void keep(OwnedInstance owned) {
         account.charge(heapBytes(owned.instance));
-        release(instances.put(owned.instance.key(), owned));
+        InstanceKey key = owned.instance.key();
+        release(instances.put(key, owned));
+        keysByService.compute(ServiceKey.of(key), (service, keys) -> {
+            Set<InstanceKey> all = keys == null ? ConcurrentHashMap.newKeySet(1) : keys;
+            all.add(key);
+            return all;
+        });
     }
 
     void forget(InstanceKey key) {
+        keysByService.computeIfPresent(
+                ServiceKey.of(key), (service, keys) -> keys.remove(key) && keys.isEmpty() ? null : keys);
         release(instances.remove(key));
     }
 

@@ -19,7 +19,6 @@ import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.registry.RegistryEvent;
-import io.fairlead.server.service.registry.ServiceKey;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -122,10 +121,10 @@ final class NamingRpcHandler {
         Map<InstanceKey, Instance> wanted = parseEphemeral(connection, service, instanceJson);
         ClientOwner owner = connection.ownerOf(replica, request.caller());
         return connection.update(wanted.values(), () -> {
-            List<InstanceKey> obsolete = connection.instances().entrySet().stream()
-                    .filter(kept -> kept.getValue().owner().yieldsTo(owner))
-                    .map(Map.Entry::getKey)
-                    .filter(key -> ServiceKey.of(key).equals(service.key()) && !wanted.containsKey(key))
+            List<InstanceKey> obsolete = connection.instancesOf(service.key()).stream()
+                    .filter(kept -> kept.owner().yieldsTo(owner))
+                    .map(kept -> kept.instance().key())
+                    .filter(key -> !wanted.containsKey(key))
                     .toList();
             List<Instance> batch = List.copyOf(wanted.values());
             if (batch.isEmpty()) {
@@ -161,9 +160,8 @@ final class NamingRpcHandler {
 
     /** Whether a connection has registered these instances already. The numbers in their IDs may have changed. */
     private static boolean hasAll(NacosConnection connection, NacosServiceName service, List<Instance> batch) {
-        Set<Instance> registered = connection.instances().values().stream()
+        Set<Instance> registered = connection.instancesOf(service.key()).stream()
                 .map(OwnedInstance::instance)
-                .filter(instance -> ServiceKey.of(instance.key()).equals(service.key()))
                 .map(NamingRpcHandler::withoutNumber)
                 .collect(Collectors.toSet());
         return batch.stream().map(NamingRpcHandler::withoutNumber).allMatch(registered::contains);
