@@ -16,6 +16,7 @@ import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -47,6 +48,21 @@ public final class AtomicWrites {
                 ? replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, withStoreQuota(replica, write))
                         .thenApply(AtomicWrites::response)
                 : executeInSteps(replica, stepCaller(replica, caller, write), write);
+    }
+
+    /** Like {@link #execute}, but returns only the last revision that was made; empty if a comparison has failed. */
+    public static CompletionStage<Optional<Long>> commit(Replica replica, Caller caller, AtomicWriteRequest write) {
+        if (replica.supports(Feature.ATOMIC_WRITES) && replica.supports(Feature.LEASE_RELEASES)) {
+            return replica.write(caller, KvCommand.Kind.ATOMIC_WRITE, withStoreQuota(replica, write))
+                    .thenApply(result -> WriteEffects.hasSucceeded(
+                                    RefusedException.throwIfError(result).body())
+                            ? Optional.of(result.revision())
+                            : Optional.empty());
+        }
+        return execute(replica, caller, write)
+                .thenApply(response -> response.getSucceeded()
+                        ? Optional.of(response.getHeader().getRevision())
+                        : Optional.empty());
     }
 
     /** Like {@link #execute}, for a write that protected namespaces accept. The calling code must have checked their rules. */

@@ -21,7 +21,11 @@ public interface BuiltInCaller extends Caller {
 
     @Override
     default void afterReadBarrier(Barriers barriers, Consumer<@Nullable Throwable> then) {
-        barriers.begin().whenComplete((any, failure) -> then.accept(failure));
+        if (barriers instanceof GroupBarriers ofGroup) {
+            ofGroup.after(then);
+        } else {
+            barriers.begin().whenComplete((any, failure) -> then.accept(failure));
+        }
     }
 
     /** @deprecated Use {@link #isCancelled}. */

@@ -1,8 +1,10 @@
 package io.fairlead.server.replica;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.fairlead.kv.limit.DefaultLimit;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.TxnRequest;
 
 /**
@@ -12,6 +14,7 @@ import io.fairlead.kv.proto.TxnRequest;
  * @param maxRequestBytes the value of {@code --max-request-bytes}
  */
 public record DocumentSizes(int maxRequestBytes) {
+    private static final ByteString CONFIG_PREFIX = ByteString.copyFromUtf8(SystemKeys.CONFIG);
     private static final int MAX_WRITE_BYTES = 16 << 20;
     private static final int OTHER_FIELDS_BYTES = 512 << 10;
 
@@ -41,11 +44,13 @@ public record DocumentSizes(int maxRequestBytes) {
     }
 
     static boolean putsDocument(TxnRequest txn) {
-        return txn.getSuccessList().stream()
-                .anyMatch(operation -> operation.hasRequestTxn()
-                        ? putsDocument(operation.getRequestTxn())
-                        : DefaultLimit.covering(
-                                        operation.getRequestPut().getKey().toByteArray())
-                                == DefaultLimit.CONFIG_RECORDS);
+        for (RequestOp operation : txn.getSuccessList()) {
+            if (operation.hasRequestTxn()
+                    ? putsDocument(operation.getRequestTxn())
+                    : operation.getRequestPut().getKey().startsWith(CONFIG_PREFIX)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -79,6 +79,9 @@ final class IndexAdmission {
     /** Keeps one user from taking all the leases that fit into the heap, which other users' clients register with. */
     @SuppressWarnings("deprecation") // Deprecated only for applications.
     void checkLeaseShare(String user, MessageLite request) {
+        if (user.isEmpty()) {
+            return;
+        }
         if (request instanceof LeaseGrantRequest
                 || (request instanceof AtomicWriteRequest write
                         && write.getGrantsCount() > 0

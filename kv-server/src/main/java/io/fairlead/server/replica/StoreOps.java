@@ -28,8 +28,13 @@ public final class StoreOps {
 
     /** Holds if a key was last modified at this revision; with 0, if the key does not exist. */
     public static Compare unchanged(String name, long modRevision) {
+        return unchanged(ByteString.copyFromUtf8(name), modRevision);
+    }
+
+    /** Like {@link #unchanged(String, long)}. */
+    public static Compare unchanged(ByteString key, long modRevision) {
         return Compare.newBuilder()
-                .setKey(ByteString.copyFromUtf8(name))
+                .setKey(key)
                 .setTarget(Compare.CompareTarget.MOD)
                 .setResult(Compare.CompareResult.EQUAL)
                 .setModRevision(modRevision)
@@ -66,11 +71,14 @@ public final class StoreOps {
 
     /** Sets a key; {@code lease} is 0 for none. */
     public static RequestOp put(String name, ByteString value, long lease) {
+        return put(ByteString.copyFromUtf8(name), value, lease);
+    }
+
+    /** Like {@link #put(String, ByteString, long)}. */
+    public static RequestOp put(ByteString key, ByteString value, long lease) {
         return RequestOp.newBuilder()
-                .setRequestPut(PutRequest.newBuilder()
-                        .setKey(ByteString.copyFromUtf8(name))
-                        .setValue(value)
-                        .setLease(lease))
+                .setRequestPut(
+                        PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease))
                 .build();
     }
 

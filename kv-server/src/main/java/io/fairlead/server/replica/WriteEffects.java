@@ -26,7 +26,7 @@ final class WriteEffects {
     }
 
     /** Reads one field of a {@link TxnResponse}, without parsing the responses in it. */
-    private static boolean hasSucceeded(byte[] response) {
+    static boolean hasSucceeded(byte[] response) {
         CodedInputStream in = CodedInputStream.newInstance(response);
         try {
             for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {

@@ -51,7 +51,9 @@ public final class NamespaceGrowth {
 
     /** Returns whether a write may put the record of an instance. */
     public static boolean putsInstance(MessageLite write) {
-        return atMost(write).values().stream().anyMatch(added -> added.instances() > 0);
+        boolean[] found = {false};
+        visit(write, null, (key, size) -> found[0] |= size > 0 && NamespaceUsage.isInstance(key.toByteArray()));
+        return found[0];
     }
 
     /** Visits each written key of the server with its new size, which is 0 for a deletion. */
@@ -72,11 +74,11 @@ public final class NamespaceGrowth {
             visit(atomic.getTxn(), holds, visitor);
         } else if (write instanceof TxnRequest txn) {
             boolean succeeds = holds == null || holds.test(txn);
-            if (succeeds) {
-                txn.getSuccessList().forEach(op -> visit(op, holds, visitor));
+            for (int i = 0; succeeds && i < txn.getSuccessCount(); i++) {
+                visit(txn.getSuccess(i), holds, visitor);
             }
-            if (holds == null || !succeeds) {
-                txn.getFailureList().forEach(op -> visit(op, holds, visitor));
+            for (int i = 0; (holds == null || !succeeds) && i < txn.getFailureCount(); i++) {
+                visit(txn.getFailure(i), holds, visitor);
             }
         } else if (write instanceof RequestOp op) {
             visit(

@@ -2,6 +2,7 @@ package io.fairlead.kv.limit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.limit.Limit.Kind;
 import java.util.Arrays;
@@ -40,11 +41,8 @@ public record NamespaceUsage(long instances, long documents, long registryBytes,
             return;
         }
         int start = records.builtIn().range().from().length;
-        int end = start;
-        while (end < key.length && key[end] != '/') {
-            end++;
-        }
-        if (end == start || end == key.length || end - start > MAX_NAME_BYTES || hasAt(key, start, NODES)) {
+        int end = endOfNamespace(key, start);
+        if (end < 0) {
             return;
         }
         sums.merge(
@@ -53,6 +51,21 @@ public record NamespaceUsage(long instances, long documents, long registryBytes,
                         ? new NamespaceUsage(0, hasAt(key, end, DOCUMENTS) ? keys : 0, 0, bytes)
                         : new NamespaceUsage(records == DefaultLimit.INSTANCES ? keys : 0, 0, bytes, 0),
                 NamespaceUsage::plus);
+    }
+
+    /** Returns whether {@link #count} takes a key for that of an instance. */
+    static boolean isInstance(byte[] key) {
+        KeyRange instances = DefaultLimit.INSTANCES.builtIn().range();
+        return instances.contains(key) && endOfNamespace(key, instances.from().length) >= 0;
+    }
+
+    /** Returns where the namespace at {@code start} ends; negative if the key has none. */
+    private static int endOfNamespace(byte[] key, int start) {
+        int end = start;
+        while (end < key.length && key[end] != '/') {
+            end++;
+        }
+        return end == start || end == key.length || end - start > MAX_NAME_BYTES || hasAt(key, start, NODES) ? -1 : end;
     }
 
     private static boolean hasAt(byte[] key, int offset, byte[] part) {

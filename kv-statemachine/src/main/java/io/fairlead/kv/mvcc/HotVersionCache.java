@@ -31,6 +31,7 @@ final class HotVersionCache {
     /** Caches the latest version of a key, given as a serialized key-value. */
     void put(byte[] key, byte[] keyValue, int sub) {
         Table slots = table;
+
         if (keyValue.length > SLOT_BYTES) {
             remove(key);
             return;

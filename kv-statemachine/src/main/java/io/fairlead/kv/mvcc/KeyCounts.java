@@ -235,6 +235,15 @@ final class KeyCounts {
                 changed[bucket] += change.delta;
                 touched[bucket] = true;
             }
+            if (keepsBuckets(changed, touched)) {
+                for (int i = 0; i < size; i++) {
+                    if (touched[i]) {
+                        writeBucketCount(chunk.fences[i], changed[i]);
+                    }
+                }
+                target.add(new Chunk(chunk.fences, changed));
+                return;
+            }
             for (int i = 0; i < size; i++) {
                 boolean isFirstOfAll = isFirst && i == 0;
                 if (!touched[i]) {
@@ -256,6 +265,17 @@ final class KeyCounts {
             if (!fences.isEmpty()) {
                 groupBucketsIntoChunks(fences, counts, target);
             }
+        }
+
+        /** Returns whether no bucket is to be split, removed or merged, as after most changes. */
+        private static boolean keepsBuckets(int[] changed, boolean[] touched) {
+            for (int i = 0; i < changed.length; i++) {
+                boolean isSmall = changed[i] == 0 || (i > 0 && changed[i - 1] + changed[i] <= MERGED_BUCKET);
+                if (touched[i] && (isSmall || changed[i] > MAX_BUCKET)) {
+                    return false;
+                }
+            }
+            return true;
         }
 
         private void splitBucket(byte[] from, byte @Nullable [] to) {

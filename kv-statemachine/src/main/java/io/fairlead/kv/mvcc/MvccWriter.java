@@ -5,10 +5,12 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvOptions;
 import io.fairlead.kv.Revision;
 import io.fairlead.kv.StoreCounters;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.BoundedIterator;
 import io.fairlead.kv.rocks.Family;
 import io.fairlead.kv.rocks.KvDatabase;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -41,6 +43,9 @@ public final class MvccWriter implements KeySpace {
 
     /** The number of keys that a range deletion reads and deletes at a time. */
     private static final int DELETE_BATCH_SIZE = 1_000;
+
+    /** The server has its own index of the instances. In the caches, they would only displace other keys. */
+    private static final KeyRange UNCACHED = KeyRange.ofPrefix(SystemKeys.INSTANCES.getBytes(StandardCharsets.UTF_8));
 
     private final KvDatabase db;
     private final BatchBuffer batch;
@@ -464,6 +469,9 @@ public final class MvccWriter implements KeySpace {
             PendingVersion change = entry.getValue();
             change.writeTo(batch, entry.getKey());
             absent.remove(change.keyHash);
+            if (UNCACHED.contains(entry.getKey())) {
+                continue;
+            }
             if (change.isLive()) {
                 hot.put(entry.getKey(), change.serializedKeyValue(), change.sub);
             } else {

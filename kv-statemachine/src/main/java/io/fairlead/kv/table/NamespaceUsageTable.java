@@ -29,6 +29,9 @@ public final class NamespaceUsageTable {
     private final KvDatabase db;
     private final BatchBuffer batch;
     private Map<String, NamespaceUsage> pending = new HashMap<>();
+    /** The records of the last batch that changed any. The next one is usually about the same namespaces. */
+    private Map<String, NamespaceUsage> lastWritten = Map.of();
+
     private boolean isCounted;
     private boolean isMarked;
 
@@ -61,7 +64,9 @@ public final class NamespaceUsageTable {
     }
 
     NamespaceUsage current(String namespace) {
-        return read(db, namespace).plus(pending.getOrDefault(namespace, NamespaceUsage.NONE));
+        NamespaceUsage stored = lastWritten.get(namespace);
+        return (stored == null ? read(db, namespace) : stored)
+                .plus(pending.getOrDefault(namespace, NamespaceUsage.NONE));
     }
 
     /** Adds the pending changes to the batch, which must be written before the next call of {@link #current}. */
@@ -73,8 +78,10 @@ public final class NamespaceUsageTable {
         if (pending.isEmpty()) {
             return;
         }
+        Map<String, NamespaceUsage> written = new HashMap<>();
         for (String namespace : pending.keySet()) {
             NamespaceUsage usage = current(namespace);
+            written.put(namespace, usage);
             byte[] key = recordKey(namespace);
             if (usage.equals(NamespaceUsage.NONE)) {
                 batch.delete(Family.META, key, key.length);
@@ -90,6 +97,7 @@ public final class NamespaceUsageTable {
                                 .array());
             }
         }
+        lastWritten = written;
         pending = new HashMap<>();
     }
 

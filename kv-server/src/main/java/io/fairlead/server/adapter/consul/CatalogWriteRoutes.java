@@ -12,12 +12,12 @@ import io.fairlead.server.service.registry.InstanceKey;
 import io.fairlead.server.service.registry.Node;
 import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryScope;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Serves {@code /catalog/register} and {@code /catalog/deregister}, with which a client describes any node. */
@@ -45,9 +45,9 @@ record CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, Con
         NodeDefinition node =
                 service == null ? NodeDefinition.parse(body, "NodeMeta") : NodeDefinition.parseFor(service, body);
         boolean skipsNode = skipsNode(body, node, service);
-        List<JsonBody> definitions = Stream.concat(body.get("Checks").elements().stream(), Stream.of(body.get("Check")))
-                .filter(check -> !UnsupportedInput.isEmpty(check))
-                .toList();
+        List<JsonBody> definitions = new ArrayList<>(body.get("Checks").elements());
+        definitions.add(body.get("Check"));
+        definitions.removeIf(UnsupportedInput::isEmpty);
         ConsulResponses.check(ConsulLimits.OPERATIONS, definitions.size());
         for (JsonBody check : definitions) {
             String named = check.get("Node").textOr(node.name());
@@ -66,15 +66,19 @@ record CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, Con
                             service,
                             !checks.isEmpty());
                     // The node's checks come first, so that a service on a failing node is never available.
-                    checks.stream()
-                            .filter(check -> check.serviceId().isEmpty())
-                            .forEach(check -> putCheck(request.caller(), changes, scope, check));
+                    for (CatalogCheck check : checks) {
+                        if (check.serviceId().isEmpty()) {
+                            putCheck(request.caller(), changes, scope, check);
+                        }
+                    }
                     if (service != null) {
                         changes.putService(scope, service, ownChecks, true);
                     }
-                    checks.stream()
-                            .filter(check -> !check.serviceId().isEmpty())
-                            .forEach(check -> putCheck(request.caller(), changes, scope, check));
+                    for (CatalogCheck check : checks) {
+                        if (!check.serviceId().isEmpty()) {
+                            putCheck(request.caller(), changes, scope, check);
+                        }
+                    }
                 })
                 .thenApply(any -> ConsulResponses.ofBoolean(true));
     }
@@ -113,7 +117,11 @@ record CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, Con
             boolean skipsNode,
             @Nullable ServiceDefinition service,
             boolean hasChecks) {
-        Node old = changes.catalog().node(given.name());
+        // Only the checks of a node need to know whether its instances imply an agent, which visits all of them.
+        Node described = hasChecks ? null : changes.catalog().described(given.name());
+        Node old = described != null && described.record() != null
+                ? described
+                : changes.catalog().node(given.name());
         NodeDefinition wanted = !given.address().isEmpty()
                 ? given
                 : given.withAddress(

@@ -52,7 +52,9 @@ record JsonBody(JsonNode json, Warnings warnings) {
     }
 
     static boolean isSameName(String one, String other) {
-        return one.replace("_", "").equalsIgnoreCase(other.replace("_", ""));
+        return (one.indexOf('_') < 0 && other.indexOf('_') < 0)
+                ? one.equalsIgnoreCase(other)
+                : one.replace("_", "").equalsIgnoreCase(other.replace("_", ""));
     }
 
     /** Returns a field, which may be missing. */
@@ -88,7 +90,10 @@ record JsonBody(JsonNode json, Warnings warnings) {
     }
 
     List<String> asStrings() {
-        return elements().stream().map(JsonBody::text).toList();
+        List<JsonBody> elements = elements();
+        return elements.isEmpty()
+                ? List.of()
+                : elements.stream().map(JsonBody::text).toList();
     }
 
     boolean asBoolean() {

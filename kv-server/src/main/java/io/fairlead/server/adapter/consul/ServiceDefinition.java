@@ -11,7 +11,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /**
  * A service as a client registers it.
@@ -69,7 +68,8 @@ record ServiceDefinition(
     }
 
     private static ServiceDefinition parse(JsonBody body, String name, Map<String, String> extras) {
-        extras.put(ConsulAttributes.TAGS, ConsulMetadata.toJson(body.get("Tags").asStrings()));
+        List<String> tags = body.get("Tags").asStrings();
+        extras.put(ConsulAttributes.TAGS, tags.isEmpty() ? "[]" : ConsulMetadata.toJson(tags));
         ObjectNode addresses = Json.MAPPER.createObjectNode();
         body.get("TaggedAddresses").asObject().properties().forEach(tagged -> {
             JsonBody address = body.child(
@@ -121,9 +121,9 @@ record ServiceDefinition(
      * @param localHost the address that a loopback host in a target stands for
      */
     List<Check> checks(JsonBody body, String localHost) {
-        List<JsonBody> definitions = Stream.concat(Stream.of(body.get("Check")), body.get("Checks").elements().stream())
-                .filter(check -> !UnsupportedInput.isEmpty(check))
-                .toList();
+        List<JsonBody> definitions = new ArrayList<>(List.of(body.get("Check")));
+        definitions.addAll(body.get("Checks").elements());
+        definitions.removeIf(UnsupportedInput::isEmpty);
         List<Check> checks = new ArrayList<>();
         for (int i = 0; i < definitions.size(); i++) {
             String defaultId = "service:" + id + (definitions.size() == 1 ? "" : ":" + (i + 1));

@@ -85,10 +85,11 @@ final class SessionInvalidator {
         if (events.isEmpty()) {
             review(KvLayout.BINDINGS);
         }
-        events.stream()
-                .filter(SessionInvalidator::isFailure)
-                .forEach(event ->
-                        review(KvLayout.bindingsOf(event.instance().instance().key())));
+        for (RegistryEvent event : events) {
+            if (isFailure(event)) {
+                review(KvLayout.bindingsOf(event.instance().instance().key()));
+            }
+        }
     }
 
     private static boolean isFailure(RegistryEvent event) {

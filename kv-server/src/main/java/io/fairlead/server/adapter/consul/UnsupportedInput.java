@@ -141,10 +141,18 @@ final class UnsupportedInput {
             case ARRAY -> value.isEmpty();
             // An empty SidecarService asks for a sidecar with the default settings.
             case OBJECT ->
-                !JsonBody.normalize(name).equals("sidecarservice")
-                        && value.properties().stream().allMatch(field -> isUnset(field.getKey(), field.getValue()));
+                hasOnlyUnsetFields(value) && !JsonBody.normalize(name).equals("sidecarservice");
             default -> true;
         };
+    }
+
+    private static boolean hasOnlyUnsetFields(JsonNode object) {
+        for (Map.Entry<String, JsonNode> field : object.properties()) {
+            if (!isUnset(field.getKey(), field.getValue())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static WebException refusal(String kind, String name) {

@@ -60,6 +60,8 @@ final class RegistrationJson {
     /** Callers could not build an address from such a host. An IPv6 address has two colons or more. */
     private static final Pattern NOT_A_HOST = Pattern.compile("[/\\s]|^[^:]*:[^:]*$|]:");
 
+    private static final Pattern PLAIN_HOST = Pattern.compile("[\\w.-]*+");
+
     private static final Pattern ADDRESS = Pattern.compile(
             "(?:(?<scheme>https?)://)?(?:\\[(?<v6>[^]/\\s]+)]|(?<host>[^:/@\\s]+))(?::(?<port>\\d{1,5}))?/?");
 
@@ -100,7 +102,8 @@ final class RegistrationJson {
         }
         json.remove(InstanceJson.OVERRIDE_FIELDS);
         json.remove("registeredMillis"); // It would mark the checks as probed already.
-        if (NOT_A_HOST.matcher(json.path("host").asText("")).find()) {
+        String host = json.path("host").asText("");
+        if (!PLAIN_HOST.matcher(host).matches() && NOT_A_HOST.matcher(host).find()) {
             splitHost(json);
             request.warnings().add("the field 'host' should have no scheme or port");
         }

@@ -1,6 +1,8 @@
 package io.fairlead.server.adapter.rest;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.util.ByteArrayBuilder;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -14,6 +16,7 @@ import io.fairlead.server.service.registry.RegisteredInstance;
 import io.fairlead.server.service.registry.RegistryEvent;
 import io.fairlead.server.service.registry.RegistrySnapshot;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -33,7 +36,14 @@ final class RegistryJson {
     }
 
     static WebResponse response(ObjectNode json) {
-        return WebResponse.json(200, json + "\n");
+        ByteArrayBuilder bytes = new ByteArrayBuilder();
+        try (JsonGenerator out = Json.MAPPER.createGenerator(bytes)) {
+            json.serialize(out, Json.MAPPER.getSerializerProviderInstance());
+            out.writeRaw('\n');
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return response(HttpBody.of(bytes.toByteArray()));
     }
 
     static WebResponse response(HttpBody json) {

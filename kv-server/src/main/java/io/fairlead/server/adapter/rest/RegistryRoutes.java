@@ -29,13 +29,10 @@ import io.fairlead.server.service.registry.RegistrySnapshot;
 import io.fairlead.server.service.registry.Service;
 import io.fairlead.server.service.registry.ServiceKey;
 import java.lang.ref.WeakReference;
-import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -267,20 +264,7 @@ public final class RegistryRoutes {
         if (registered == null || !registry.separatesOverrides()) {
             return response;
         }
-        Instance own = registered.instance().withoutOverrides();
-        String values = List.of(
-                        own.host(),
-                        own.port(),
-                        own.securePort(),
-                        own.status(),
-                        Double.doubleToLongBits(own.weight()),
-                        own.zone(),
-                        own.ttlSeconds(),
-                        new TreeMap<>(own.metadata()))
-                .toString();
-        return response.withHeader(
-                "x-fairlead-registration",
-                UUID.nameUUIDFromBytes(values.getBytes(StandardCharsets.UTF_8)).toString());
+        return response.withHeader("x-fairlead-registration", RegistrationDigest.of(registered.instance()));
     }
 
     private CompletionStage<WebResponse> renew(WebRequest request) {

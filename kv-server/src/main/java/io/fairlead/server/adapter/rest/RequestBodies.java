@@ -37,7 +37,9 @@ record RequestBodies(Replica replica) {
         if (request.body().plain().length == 0) {
             return handler.apply(RegistryJson.object());
         }
-        return authorizeWrites(request.caller(), List.of(key)).thenCompose(allowed -> parse(request, handler));
+        return replica.allows(request.caller(), Need.writing(key.range()))
+                ? parse(request, handler)
+                : authorizeWrites(request.caller(), List.of(key)).thenCompose(allowed -> parse(request, handler));
     }
 
     /** Fails unless the caller may write the instances. */

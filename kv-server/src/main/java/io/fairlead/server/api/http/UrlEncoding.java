@@ -51,8 +51,20 @@ public final class UrlEncoding {
 
     /** Decodes a part of a path, where a plus sign is not a space. Throws a {@link WebException} if it is malformed. */
     public static String decodePath(String part) {
+        if (isPlainAscii(part)) {
+            return part;
+        }
         byte[] bytes = bytesOf(part.replace("+", "%2B"));
         return toText(unescape(bytes, 0, bytes.length, "path", ""), UTF_8, "path", "");
+    }
+
+    private static boolean isPlainAscii(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) == '%' || text.charAt(i) > 0x7F) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The transport makes one character of each byte, also of those that a client such as curl has not escaped. */

@@ -182,8 +182,8 @@ public final class Catalog {
                 : Node.impliedBy(registered);
     }
 
-    /** A node that has a record or is a member, regardless of permissions. */
-    private @Nullable Node described(String name) {
+    /** A node that has a record or is a member, regardless of permissions and of the agents that its instances imply. */
+    public @Nullable Node described(String name) {
         RegisteredInstance record = snapshot.nodes().find(name);
         Optional<Node> member = member(name);
         if (record == null) {
@@ -323,10 +323,16 @@ public final class Catalog {
 
     /** The stored instances of a host that have a service id. Different services can use the same one. */
     public Stream<RegisteredInstance> withServiceId(String host, String id) {
+
         Stream<RegisteredInstance> linked = search(CatalogTerms.service(host, id), host)
                 .filter(one -> one.instance().node() != null
                         && one.instance().serviceId().equals(id));
         return Stream.concat(linked, unlinkedWithId(host, id));
+    }
+
+    /** False if no instance is indexed under a host and a service id, as none is for a new instance. */
+    public boolean mayHaveServiceId(String host, String id) {
+        return snapshot.hasTerm(CatalogTerms.service(host, id));
     }
 
     private Stream<RegisteredInstance> unlinkedWithId(String host, String id) {

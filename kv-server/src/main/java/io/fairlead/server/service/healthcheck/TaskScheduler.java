@@ -130,10 +130,12 @@ final class TaskScheduler {
         if (epoch == 0) {
             return;
         }
-        List<InstanceKey> keys = events.stream()
-                .filter(event -> mayHaveTasks(event.instance()) || mayHaveTasks(event.before()))
-                .map(event -> event.instance().instance().key())
-                .toList();
+        List<InstanceKey> keys = new ArrayList<>();
+        for (RegistryEvent event : events) {
+            if (mayHaveTasks(event.instance()) || mayHaveTasks(event.before())) {
+                keys.add(event.instance().instance().key());
+            }
+        }
         if (events.isEmpty() || queuedChanges.get() + keys.size() > MAX_QUEUED_CHANGES) {
             needsScan = true;
         } else if (!keys.isEmpty()) {

@@ -147,6 +147,11 @@ public final class CatalogChecks {
                 && instance.status() != InstanceStatus.DRAINING;
     }
 
+    /** Whether {@link #of(Instance)} is empty, as it is for a healthy instance without checks. */
+    static boolean hasNone(Instance instance) {
+        return instance.checks().isEmpty() && of(instance).isEmpty();
+    }
+
     /** The check ids that a record answers to. An instance without a node takes heartbeats even if it has no check. */
     public static List<String> ids(Instance instance) {
         Stream<String> ids = of(instance).stream().map(Check::id);

@@ -160,9 +160,10 @@ public final class CatalogRevisions {
         }
         Instance instance = registered.instance();
         return snapshot.nodes().find(instance.nodeName()) != null
-                || snapshot.instancesOn(instance.nodeName())
-                        .limit(8)
-                        .anyMatch(other -> RegisteredInstance.OLDEST_FIRST.compare(other, registered) < 0
-                                && isPlacedAlike(other.instance(), instance));
+                || (snapshot.hasTerm(CatalogTerms.all(instance.nodeName()))
+                        && snapshot.instancesOn(instance.nodeName())
+                                .limit(8)
+                                .anyMatch(other -> RegisteredInstance.OLDEST_FIRST.compare(other, registered) < 0
+                                        && isPlacedAlike(other.instance(), instance)));
     }
 }

@@ -1,5 +1,6 @@
 package io.fairlead.server.service.registry;
 
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.Set;
@@ -65,9 +66,14 @@ public final class CatalogTerms {
         if (instance.node() == null
                 && CatalogChecks.hasOnlyDefaultId(instance)
                 && instance.host().equals(node)) {
-            int ofHost = all(node);
-            int ofId = service(ANY_HOST, instance.id());
-            return ofHost == ofId ? new int[] {ofHost} : new int[] {ofHost, ofId};
+            return distinct(all(node), service(ANY_HOST, instance.id()));
+        }
+        NodeLink link = instance.node();
+        if (link != null && !link.byAgent() && CatalogChecks.hasNone(instance)) {
+            return distinct(
+                    all(node),
+                    service(node, instance.serviceId()),
+                    link.inheritsAddress() || instance.host().equals(node) ? all(node) : host(instance.host()));
         }
         Set<Integer> terms = new LinkedHashSet<>();
         if (instance.node() == null) {
@@ -91,6 +97,20 @@ public final class CatalogTerms {
             distinct[count++] = term;
         }
         return distinct;
+    }
+
+    private static int[] distinct(int... terms) {
+        int count = 0;
+        for (int term : terms) {
+            int earlier = 0;
+            while (earlier < count && terms[earlier] != term) {
+                earlier++;
+            }
+            if (earlier == count) {
+                terms[count++] = term;
+            }
+        }
+        return count == terms.length ? terms : Arrays.copyOf(terms, count);
     }
 
     /** The hosts within which an instance is found. */

@@ -54,6 +54,9 @@ public record HealthCheck(
 
     /** The short form of those checks that have one; null if none has. */
     public static @Nullable HealthCheck summarizing(List<Check> checks) {
+        if (checks.isEmpty()) {
+            return null;
+        }
         return checks.stream()
                 .flatMap(check -> of(check.definition()).stream())
                 .limit(RegistryLimits.FURTHER_CHECKS.max() + 1)

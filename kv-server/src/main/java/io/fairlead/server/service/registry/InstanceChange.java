@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.registry.InstanceWriter.Kind;
@@ -117,6 +118,11 @@ public final class InstanceChange {
         return isEmpty;
     }
 
+    /** Whether the change creates a record, and so has no lease to renew. */
+    boolean isPlainCreation() {
+        return !isEmpty && before.registered() == null;
+    }
+
     /** Whether the change registers an instance that expires with a given lease. */
     boolean registersWithTtl(long id) {
         Instance after = after();
@@ -155,8 +161,10 @@ public final class InstanceChange {
     /** Adds the compares and operations. Permission on the record's key is sufficient for all of them. */
     public void addTo(AtomicWriteRequest.Builder write) {
         ByteString recordKey = before.recordKey();
-        TxnRequest.Builder txn = write.addPermissionKeys(permission.storeKey()).getTxnBuilder();
-        txn.addCompare(StoreOps.unchanged(recordKey.toStringUtf8(), before.revision()));
+        TxnRequest.Builder txn = write.addPermissionKeys(
+                        permission.equals(before.key()) ? recordKey : permission.storeKey())
+                .getTxnBuilder();
+        txn.addCompare(StoreOps.unchanged(recordKey, before.revision()));
         if (rules.hasOverridesKey) {
             addRetainedOverrides(txn);
         }
@@ -168,7 +176,7 @@ public final class InstanceChange {
             write.addRemovalsBuilder().setKey(recordKey).setLastValue(json);
             write.addRemovalsBuilder().setKey(ConnectionCountStore.keyOf(before.key()));
         } else {
-            txn.addSuccess(StoreOps.put(recordKey.toStringUtf8(), json, lease));
+            txn.addSuccess(StoreOps.put(recordKey, json, lease));
         }
         if (!secrets.requests().isEmpty()) {
             txn.addSuccess(StoreOps.put(CheckSecrets.keyOf(before.key()), InstanceJson.writeValue(secrets), lease));
@@ -182,7 +190,7 @@ public final class InstanceChange {
     }
 
     private void addRetainedOverrides(TxnRequest.Builder txn) {
-        String name = StoredInstance.OVERRIDES_PREFIX + before.key().path();
+        String name = before.key().pathBelow(StoredInstance.OVERRIDES_PREFIX);
         txn.addCompare(StoreOps.unchanged(name, before.retainedRevision()));
         if (!retained.equals(before.retained())) {
             txn.addSuccess(
@@ -192,12 +200,12 @@ public final class InstanceChange {
 
     private void replaceLease(AtomicWriteRequest.Builder write, long ttlSeconds) {
         if (lease != 0) {
-            write.addGrantsBuilder()
+            write.addGrants(LeaseGrantRequest.newBuilder()
                     .setID(lease)
                     .setTTL(
                             ttlSeconds == 0
                                     ? InstanceLeases.FOREVER_SECONDS
-                                    : Math.max(ttlSeconds, rules.minTtlSeconds));
+                                    : Math.max(ttlSeconds, rules.minTtlSeconds)));
         }
         if (!kind.removes() && before.registered() != null) {
             // The connection count is attached to the previous lease.

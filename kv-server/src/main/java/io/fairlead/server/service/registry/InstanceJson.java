@@ -95,7 +95,7 @@ public final class InstanceJson {
     }
 
     private static ByteString bytes(Output output) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream(0); // The generator buffers a usual record whole.
         try (JsonGenerator out = FACTORY.createGenerator(bytes)) {
             output.writeTo(new InstanceJsonWriter(out));
         } catch (IOException e) {
@@ -120,6 +120,16 @@ public final class InstanceJson {
      */
     public static Instance read(byte[] json) {
         return parse(() -> FACTORY.createParser(json), "the instance", InstanceJsonReader::readInstance);
+    }
+
+    /** Like {@link #read(byte[])}. A record as the server writes it is not copied to detect its encoding. */
+    static Instance read(ByteString json) {
+        return json.size() > 1 && json.byteAt(0) == '{' && json.byteAt(1) == '"'
+                ? parse(
+                        () -> FACTORY.createParser(json.toStringUtf8()),
+                        "the instance",
+                        InstanceJsonReader::readInstance)
+                : read(json.toByteArray());
     }
 
     /** Like {@link #read(byte[])}, for JSON that has already been parsed. */

@@ -15,7 +15,7 @@ final class InstanceJsonReader {
     private static final InstanceStatus[] STATUSES = InstanceStatus.values();
     private static final Map<String, SerializedString> USUAL_ORDER = JsonCursor.successorsIn(
             "namespace group service id host port securePort status healthy weight zone metadata ttlSeconds"
-                    + " registeredMillis upMillis change atMillis why by");
+                    + " registeredMillis upMillis change atMillis why by node name address");
 
     private final JsonCursor in;
     private final InstanceBuilder builder = new InstanceBuilder();

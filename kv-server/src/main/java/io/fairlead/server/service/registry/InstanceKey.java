@@ -1,6 +1,7 @@
 package io.fairlead.server.service.registry;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.keys.SystemKeys;
 import java.nio.charset.StandardCharsets;
@@ -96,17 +97,22 @@ public record InstanceKey(String namespace, String group, String service, String
 
     /** The instance's key in the store. */
     ByteString storeKey() {
-        return ByteString.copyFromUtf8(KEY_PREFIX.concat(path()));
+        return UnsafeByteOperations.unsafeWrap(storeKeyBytes());
     }
 
     /** The escaped names, separated by slashes: the store key without its prefix. */
     String path() {
-        return String.join("/", escape(namespace), escape(group), escape(service), escape(id));
+        return pathBelow("");
+    }
+
+    /** The {@link #path} after a prefix. */
+    String pathBelow(String prefix) {
+        return prefix + escape(namespace) + '/' + escape(group) + '/' + escape(service) + '/' + escape(id);
     }
 
     /** The instance's key in the store, for permission checks. */
     public byte[] storeKeyBytes() {
-        return storeKey().toByteArray();
+        return pathBelow(KEY_PREFIX).getBytes(StandardCharsets.UTF_8);
     }
 
     /** The range that has only the instance's key. */
@@ -138,16 +144,22 @@ public record InstanceKey(String namespace, String group, String service, String
             throw new IllegalArgumentException("the key is too long: " + key.size() + " bytes");
         }
         String path = key.toStringUtf8().substring(prefix.length());
-        String[] names = path.split("/", -1);
-        if (names.length != 4) {
-            throw new IllegalArgumentException(
-                    "the key has " + names.length + " path segments instead of 4 (NAMESPACE/GROUP/SERVICE/ID)");
+        int groupStart = path.indexOf('/') + 1;
+        int serviceStart = path.indexOf('/', groupStart) + 1;
+        int idStart = path.indexOf('/', serviceStart) + 1;
+        if (serviceStart <= groupStart || idStart <= serviceStart || path.indexOf('/', idStart) >= 0) {
+            throw new IllegalArgumentException("the key has " + path.split("/", -1).length
+                    + " path segments instead of 4 (NAMESPACE/GROUP/SERVICE/ID)");
         }
-        InstanceKey parsed =
-                new InstanceKey(unescape(names[0]), unescape(names[1]), unescape(names[2]), unescape(names[3]));
+        String service = path.substring(serviceStart, idStart - 1);
+        InstanceKey parsed = new InstanceKey(
+                unescape(path.substring(0, groupStart - 1)),
+                unescape(path.substring(groupStart, serviceStart - 1)),
+                unescape(service),
+                unescape(path.substring(idStart)));
         // A second spelling of a key could replace or remove the instance of the first.
         boolean isCanonical = path.indexOf('%') < 0
-                ? parsed.service.equals(names[2])
+                ? parsed.service.equals(service)
                 : parsed.path().equals(path);
         if (!isCanonical || !key.isValidUtf8()) {
             throw new IllegalArgumentException(

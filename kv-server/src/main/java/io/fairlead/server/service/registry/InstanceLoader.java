@@ -208,7 +208,7 @@ final class InstanceLoader {
      * @throws IllegalArgumentException if the value is not a valid instance, or belongs to another key
      */
     static RegisteredInstance read(InstanceKey key, KeyValue keyValue) {
-        Instance instance = InstanceJson.read(keyValue.getValue().toByteArray());
+        Instance instance = InstanceJson.read(keyValue.getValue());
         if (!key.isOf(instance)) {
             throw new IllegalArgumentException("the value belongs to another instance");
         }

@@ -2,6 +2,7 @@ package io.fairlead.server.service.registry;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Need;
@@ -25,7 +26,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,6 +81,16 @@ final class InstanceWriter {
         static final UpdateResult NONE = new UpdateResult(null, 0);
     }
 
+    /** One try of a write. Its result is empty if it has to be repeated. */
+    interface Attempt<T> {
+        /**
+         * Computes the write and makes it.
+         *
+         * @param isFirst whether it may assume that an instance is {@linkplain StoredInstance#absent absent} if the cache lacks it. The write compares both keys, and later attempts read them
+         */
+        CompletionStage<Optional<T>> run(boolean isFirst);
+    }
+
     InstanceWriter(Replica replica, RegistryCache cache, long minTtlSeconds, Executor executor) {
         this.replica = replica;
         this.cache = cache;
@@ -118,14 +128,15 @@ final class InstanceWriter {
             @Nullable FencingToken fencingToken,
             Function<StoredInstance, @Nullable Instance> update) {
         // After a failed attempt this member has applied whatever made it fail, so a local read is recent enough.
-        Supplier<CompletionStage<Optional<UpdateResult>>> attempt =
-                () -> ServerReads.localShort(replica, store -> StoredInstance.read(store, key))
-                        .thenCompose(stored -> fencingToken == null || stored.revision() == fencingToken.revision()
-                                ? attempt(caller, kind, fencingToken, stored, update.apply(stored))
-                                : completedFuture(Optional.empty()));
+        Attempt<UpdateResult> attempt = isFirst -> (isFirst && kind == Kind.REGISTRATION && isNew(key)
+                        ? completedFuture(StoredInstance.absent(key))
+                        : ServerReads.localShort(replica, store -> StoredInstance.read(store, key)))
+                .thenCompose(stored -> fencingToken == null || stored.revision() == fencingToken.revision()
+                        ? attempt(caller, kind, fencingToken, stored, update.apply(stored))
+                        : completedFuture(Optional.empty()));
         if (fencingToken != null) {
             // One attempt, outside the queue: queued updates may be waiting for this one, see LeaseKeeper.ifIdle.
-            return attempt.get().thenApply(result -> result.orElse(UpdateResult.NONE));
+            return attempt.run(false).thenApply(result -> result.orElse(UpdateResult.NONE));
         }
         if (separatesOverrides()) {
             return retry(key, attempt);
@@ -133,6 +144,11 @@ final class InstanceWriter {
         // The cluster may have raised its level already. An override that is written in the old form would not last.
         return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.SHORT, store -> key)
                 .thenCompose(any -> retry(key, attempt));
+    }
+
+    private boolean isNew(InstanceKey key) {
+        RegistrySnapshot snapshot = cache.snapshot();
+        return snapshot != null && snapshot.find(key) == null;
     }
 
     private CompletionStage<Optional<UpdateResult>> attempt(
@@ -154,15 +170,16 @@ final class InstanceWriter {
     }
 
     /** Repeats an attempt until it has a result. Writes of the same subject take turns once they have collided. */
-    <T> CompletionStage<T> retry(Object subject, Supplier<CompletionStage<Optional<T>>> attempt) {
-        CompletionStage<Optional<T>> first = queues.isBusy(subject) ? completedFuture(Optional.empty()) : attempt.get();
+    <T> CompletionStage<T> retry(Object subject, Attempt<T> attempt) {
+        CompletionStage<Optional<T>> first =
+                queues.isBusy(subject) ? completedFuture(Optional.empty()) : attempt.run(true);
         return first.thenCompose(result -> result.isPresent()
                 ? completedFuture(result.get())
                 : queues.run(
                         subject,
                         () -> OptimisticUpdate.run(
                                 subject instanceof InstanceKey key ? "instance " + key.path() : "the catalog",
-                                number -> attempt.get())));
+                                number -> attempt.run(false))));
     }
 
     /**
@@ -172,6 +189,9 @@ final class InstanceWriter {
      * @return false if the changes are outdated and have to be computed again
      */
     CompletionStage<Boolean> prepare(Caller caller, List<InstanceChange> changes) {
+        if (changes.size() == 1 && changes.get(0).isPlainCreation()) {
+            return authorizeAliases(caller, changes.get(0));
+        }
         return all(changes, change -> authorizeAliases(caller, change))
                 .thenCompose(allowed -> all(changes, change -> renewLeases(caller, change)))
                 .thenCompose(isRenewed -> isRenewed && areEmpty(changes)
@@ -254,9 +274,14 @@ final class InstanceWriter {
     /** Combines changes into one write. The caller's API token holds the instances that it registers with a TTL. */
     AtomicWriteRequest.Builder toWrite(Caller caller, List<InstanceChange> changes) {
         AtomicWriteRequest.Builder write = InstanceChange.toWrite(changes);
-        for (LeaseGrantRequest.Builder grant : write.getGrantsBuilderList()) {
-            if (changes.stream().anyMatch(change -> change.registersWithTtl(grant.getID()))) {
-                grant.setHolder(replica.tokenLeases().holderOf(caller));
+        ByteString holder = write.getGrantsCount() == 0
+                ? ByteString.EMPTY
+                : replica.tokenLeases().holderOf(caller);
+        if (!holder.isEmpty()) {
+            for (LeaseGrantRequest.Builder grant : write.getGrantsBuilderList()) {
+                if (changes.stream().anyMatch(change -> change.registersWithTtl(grant.getID()))) {
+                    grant.setHolder(holder);
+                }
             }
         }
         return write;
@@ -268,16 +293,14 @@ final class InstanceWriter {
         if (fencingToken != null && fencingToken.condition() != null) {
             write.getTxnBuilder().addCompare(fencingToken.condition());
         }
-        return AtomicWrites.execute(
+        return AtomicWrites.commit(
                         replica,
                         caller,
                         write.setTerm(fencingToken == null ? 0 : fencingToken.term())
                                 .build())
-                .handle((response, failure) -> {
+                .handle((revision, failure) -> {
                     if (failure == null) {
-                        return response.getSucceeded()
-                                ? Optional.of(response.getHeader().getRevision())
-                                : Optional.empty();
+                        return revision;
                     }
                     Throwable cause = Failures.unwrap(failure);
                     if (cause instanceof RefusedException refused

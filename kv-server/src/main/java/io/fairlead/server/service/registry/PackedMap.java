@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -62,8 +63,8 @@ final class PackedMap extends AbstractMap<String, String> {
         if (parts.isEmpty()) {
             return EMPTY;
         }
-        StringBuilder names = new StringBuilder();
-        StringBuilder values = new StringBuilder();
+        StringBuilder names = new StringBuilder(64);
+        StringBuilder values = new StringBuilder(64);
         int[] ends = new int[parts.size()];
         for (int i = 0; i < ends.length; i++) {
             ends[i] = (i % 2 == 0 ? names : values).append(parts.get(i)).length();
@@ -102,6 +103,13 @@ final class PackedMap extends AbstractMap<String, String> {
                         + IndexAllowance.sizeOf(layout.names)
                         + IndexAllowance.sizeOf(values)
                         + IndexAllowance.sizeOfArray(4L * layout.ends.length);
+    }
+
+    @Override
+    public void forEach(BiConsumer<? super String, ? super String> action) {
+        for (int i = 0; i < layout.ends.length; i += 2) {
+            action.accept(part(i), part(i + 1));
+        }
     }
 
     /** Allocates nothing, unlike a search of the key set. */

@@ -1,6 +1,5 @@
 package io.fairlead.server.service.registry;
 
-import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Rights;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -21,7 +20,7 @@ public final class RegistryEdit {
     /** The revision of a record that this edit has changed. */
     public static final long PENDING = Long.MAX_VALUE;
 
-    private final KvStore store;
+    private final Function<InstanceKey, StoredInstance> store;
     private final Rights rights;
     private final Function<String, ChangeInfo> changeInfo;
     private final RegistrySnapshot original;
@@ -60,7 +59,11 @@ public final class RegistryEdit {
         }
     }
 
-    RegistryEdit(KvStore store, RegistrySnapshot snapshot, Rights rights, Function<String, ChangeInfo> changeInfo) {
+    RegistryEdit(
+            Function<InstanceKey, StoredInstance> store,
+            RegistrySnapshot snapshot,
+            Rights rights,
+            Function<String, ChangeInfo> changeInfo) {
         this.store = store;
         this.rights = rights;
         this.changeInfo = changeInfo;
@@ -96,7 +99,7 @@ public final class RegistryEdit {
 
     private Entry entry(InstanceKey key) {
         return entries.computeIfAbsent(key, same -> {
-            Entry entry = new Entry(StoredInstance.read(store, key));
+            Entry entry = new Entry(store.apply(key));
             RegisteredInstance known = original.find(key);
             isStale |= (entry.value == null ? 0 : entry.stored.revision()) != (known == null ? 0 : known.revision());
             return entry;

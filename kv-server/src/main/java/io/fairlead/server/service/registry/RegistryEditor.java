@@ -67,11 +67,12 @@ public final class RegistryEditor {
      * @param change may be called more than once; if it throws, nothing is changed
      */
     public <T> CompletionStage<T> run(Caller caller, String subject, Length length, Function<RegistryEdit, T> change) {
-        return writer.retry(subject, () -> attempt(caller, length, change));
+        return writer.retry(subject, isFirst -> attempt(caller, length, isFirst, change));
     }
 
-    private <T> CompletionStage<Optional<T>> attempt(Caller caller, Length length, Function<RegistryEdit, T> change) {
-        return prepare(caller, length, change).thenCompose(prepared -> {
+    private <T> CompletionStage<Optional<T>> attempt(
+            Caller caller, Length length, boolean isFirst, Function<RegistryEdit, T> change) {
+        return prepare(caller, length, isFirst, change).thenCompose(prepared -> {
             if (prepared.isEmpty() || prepared.get().isEmpty()) {
                 return completedFuture(prepared.map(Prepared::result));
             }
@@ -99,14 +100,19 @@ public final class RegistryEditor {
     /** Computes an edit. The result is empty if a concurrent write has already made it outdated. */
     public <T> CompletionStage<Optional<Prepared<T>>> prepare(
             Caller caller, Length length, Function<RegistryEdit, T> change) {
-        CompletionStage<Optional<Prepared<T>>> counted = compute(caller, length, change);
+        return prepare(caller, length, false, change);
+    }
+
+    private <T> CompletionStage<Optional<Prepared<T>>> prepare(
+            Caller caller, Length length, boolean assumesAbsence, Function<RegistryEdit, T> change) {
+        CompletionStage<Optional<Prepared<T>>> counted = compute(caller, length, assumesAbsence, change);
         return counted.exceptionallyCompose(failure -> {
             if (!(Failures.unwrap(failure) instanceof ReplicaException refused)
                     || refused.reason() != ReplicaException.Reason.LIMITED) {
                 return counted;
             }
             // Only the computed edit shows whether a rate limit may refuse it.
-            return compute(replica.withoutRateLimit(caller), length, change)
+            return compute(replica.withoutRateLimit(caller), length, assumesAbsence, change)
                     .thenCompose(prepared -> prepared.isEmpty() || isExemptFromRateLimits(prepared.get())
                             ? completedFuture(prepared)
                             : counted)
@@ -119,11 +125,16 @@ public final class RegistryEditor {
     }
 
     private <T> CompletionStage<Optional<Prepared<T>>> compute(
-            Caller caller, Length length, Function<RegistryEdit, T> change) {
+            Caller caller, Length length, boolean assumesAbsence, Function<RegistryEdit, T> change) {
         return registry.currentSnapshot(caller, InstanceKey.all(), Freshness.LINEARIZABLE)
                 .thenCompose(now -> ServerReads.read(replica, Freshness.LOCAL, length, store -> {
                     RegistryEdit edit = new RegistryEdit(
-                            store, now.snapshot(), replica.rights(caller), reason -> changeInfo.apply(caller, reason));
+                            key -> assumesAbsence && now.snapshot().find(key) == null
+                                    ? StoredInstance.absent(key)
+                                    : StoredInstance.read(store, key),
+                            now.snapshot(),
+                            replica.rights(caller),
+                            reason -> changeInfo.apply(caller, reason));
                     return new Draft<>(change.apply(edit), edit);
                 }))
                 .thenCompose(
@@ -142,7 +153,7 @@ public final class RegistryEditor {
         List<String> nodes = new ArrayList<>();
         for (Entry entry : edit.entries()) {
             if (entry.kind == null) {
-                reads.add(StoreOps.unchanged(entry.stored.recordKey().toStringUtf8(), entry.stored.revision()));
+                reads.add(StoreOps.unchanged(entry.stored.recordKey(), entry.stored.revision()));
                 continue;
             }
             changes.add(entry.toChange(writer));

@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * nodes} are in {@link #nodes}, apart from the services and instances.
  */
 public final class RegistrySnapshot {
-    private static final Comparator<RegisteredInstance> BY_KEY = Comparator.<RegisteredInstance, String>comparing(
-                    one -> one.instance().id())
-            .thenComparing(one -> one.instance().service().toLowerCase(Locale.ROOT))
-            .thenComparing(one -> one.instance().namespace())
-            .thenComparing(one -> one.instance().group());
+    private static final Comparator<Instance> BY_SERVICE = Comparator.<Instance, String>comparing(
+                    one -> one.service().toLowerCase(Locale.ROOT))
+            .thenComparing(Instance::namespace)
+            .thenComparing(Instance::group);
+    private static final Comparator<RegisteredInstance> BY_KEY = (one, other) -> {
+        int order = one.instance().id().compareTo(other.instance().id());
+        return order != 0 ? order : BY_SERVICE.compare(one.instance(), other.instance());
+    };
 
     static final RegistrySnapshot EMPTY = new RegistrySnapshot(
             0,
@@ -174,6 +177,11 @@ public final class RegistrySnapshot {
         String name = Node.folded(node);
         return search(CatalogTerms.all(node))
                 .filter(one -> Node.folded(one.instance().nodeName()).equals(name));
+    }
+
+    /** Whether any instance may have one of {@link CatalogTerms}. It is much cheaper than an empty {@link #search}. */
+    public boolean hasTerm(int term) {
+        return terms.find(term, any -> 0) != null;
     }
 
     /** The instances that have one of {@link CatalogTerms}, and possibly others. */

@@ -22,7 +22,12 @@ final class RestartDetector {
     private static final long ELECTION_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** By service and host, least recent first. */
-    private final Map<Long, Host> hosts = new LinkedHashMap<>();
+    private final Map<Long, Host> hosts = new LinkedHashMap<>() {
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<Long, Host> eldest) {
+            return size() > MAX_HOSTS;
+        }
+    };
 
     private @Nullable Long leaderSinceNanos;
 
@@ -57,9 +62,6 @@ final class RestartDetector {
         host.continuedProcess = host.lostProcess;
         host.lostProcess = null;
         hosts.put(name, host);
-        if (hosts.size() > MAX_HOSTS) {
-            hosts.remove(hosts.keySet().iterator().next());
-        }
     }
 
     /** This member has become the leader, and has given every lease its full TTL again. */
@@ -104,7 +106,6 @@ final class RestartDetector {
     }
 
     private static long serviceAndHost(Instance instance) {
-        return Fingerprints.of(
-                String.join("\n", instance.namespace(), instance.group(), instance.service(), instance.host()));
+        return Fingerprints.of(instance.namespace(), instance.group(), instance.service(), instance.host());
     }
 }

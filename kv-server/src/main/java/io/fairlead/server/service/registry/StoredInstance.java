@@ -31,6 +31,11 @@ record StoredInstance(
     /** The prefix of the keys of retained overrides. */
     static final String OVERRIDES_PREFIX = SystemKeys.INSTANCE_OVERRIDES;
 
+    /** The state of an instance that has neither key. */
+    static StoredInstance absent(InstanceKey key) {
+        return new StoredInstance(key, null, false, false, Overrides.NONE, 0, CheckSecrets.NONE);
+    }
+
     /** Reads both keys. They can be of different revisions; a write compares both. */
     static StoredInstance read(KvStore store, InstanceKey key) {
         KeyValue record = get(store, InstanceKey.KEY_PREFIX + key.path());
