@@ -74,6 +74,9 @@ public record ConsensusLayer(
     /** Cached entries outlive young collections. A follower that is further behind is served from the page cache. */
     private static final long LOG_CACHE_BYTES = 16 << 20;
 
+    /** A new member is not useful until it has its snapshot, and the transfer uses a connection of its own. */
+    private static final long SNAPSHOT_BYTES_PER_SECOND = 512L << 20;
+
     private static final Duration MIN_LEADER_WAIT = Duration.ofSeconds(1);
 
     /** Opens the log and the store, and starts communicating with peers. */
@@ -265,6 +268,7 @@ public record ConsensusLayer(
                 .maxUncommittedBytes(Math.min(defaults.maxUncommittedBytes(), memory / 4))
                 .logCacheBytes(Math.min(LOG_CACHE_BYTES, memory / 8))
                 .maxInflightBytes(Math.min(defaults.maxInflightBytes(), memory / 16))
+                .snapshotBytesPerSecond(SNAPSHOT_BYTES_PER_SECOND)
                 .build();
     }
 

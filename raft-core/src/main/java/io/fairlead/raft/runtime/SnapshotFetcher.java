@@ -23,15 +23,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p><b>Threads:</b> the background worker owns all state; calls from other threads are queued for it.
  *
- * <p><b>Memory:</b> {@value #OUTSTANDING_CHUNKS} chunks in flight, and at most {@value #MAX_QUEUED} received chunks in
+ * <p><b>Memory:</b> up to {@value #OUTSTANDING_CHUNKS} chunks in flight, and at most {@value #MAX_QUEUED} received chunks in
  * the worker's queue.
  */
 final class SnapshotFetcher {
     private static final Logger log = LoggerFactory.getLogger(SnapshotFetcher.class);
 
-    static final int OUTSTANDING_CHUNKS = 2;
+    static final int OUTSTANDING_CHUNKS = 8;
     private static final int MAX_CHUNK_BYTES = SnapshotSender.MAX_CHUNK_BYTES;
-    private static final int MIN_CHUNK_BYTES = 4 << 10;
+    private static final int MIN_WINDOW_BYTES = 8 << 10;
+    private static final int MAX_WINDOW_BYTES = OUTSTANDING_CHUNKS * MAX_CHUNK_BYTES;
     private static final int MAX_CHUNKS_BEFORE_GROWTH = 1024;
     private static final int MAX_QUEUED = 16;
     private static final int MAX_RETRIES = 4;
@@ -153,10 +154,9 @@ final class SnapshotFetcher {
         int round;
 
         int consecutiveRetries;
-        int chunkBytes = MIN_CHUNK_BYTES;
-        /**
-         * The chunk size doubles after this many consecutive chunks arrive in time. Each timeout doubles this number.
-         */
+        /** How many bytes may be requested and not yet received. */
+        int windowBytes = MIN_WINDOW_BYTES;
+        /** The window doubles after this many consecutive chunks arrive in time. Each timeout doubles this number. */
         int growsAfterChunks = 2;
 
         int timelyChunks;
@@ -167,6 +167,11 @@ final class SnapshotFetcher {
             this.from = from;
             this.snapshot = snapshot;
             this.term = term;
+        }
+
+        /** A window has two chunks until they have reached their maximum size. */
+        int chunkBytes() {
+            return Math.min(MAX_CHUNK_BYTES, windowBytes / 2);
         }
 
         /**
@@ -261,7 +266,7 @@ final class SnapshotFetcher {
             fetch.timelyChunks++;
             if (fetch.timelyChunks >= fetch.growsAfterChunks) {
                 fetch.timelyChunks = 0;
-                fetch.chunkBytes = Math.min(MAX_CHUNK_BYTES, fetch.chunkBytes * 2);
+                fetch.windowBytes = Math.min(MAX_WINDOW_BYTES, fetch.windowBytes * 2);
             }
         }
         fetch.bufferedChunks.headMap(fetch.received).clear();
@@ -277,12 +282,16 @@ final class SnapshotFetcher {
             try (incoming) {
                 incoming.publish();
             }
+            log.info(
+                    "fetched a snapshot: group={} member={} snapshot={}",
+                    groupId,
+                    memberId,
+                    Long.toHexString(fetch.snapshot.id()));
             listener.onSnapshotFetched(fetch.snapshot);
             return;
         }
-        long window = (long) OUTSTANDING_CHUNKS * fetch.chunkBytes;
-        while (fetch.requested < size && fetch.requested - fetch.received < window) {
-            int bytes = (int) Math.min(fetch.chunkBytes, size - fetch.requested);
+        while (fetch.requested < size && fetch.requested - fetch.received + fetch.chunkBytes() <= fetch.windowBytes) {
+            int bytes = (int) Math.min(fetch.chunkBytes(), size - fetch.requested);
             requestChunk(
                     fetch, new FetchSnapshotChunk(memberId, fetch.from, fetch.snapshot.id(), fetch.requested, bytes));
             fetch.requested += bytes;
@@ -311,7 +320,7 @@ final class SnapshotFetcher {
         if (fetch != current || fetch.incoming != incoming) {
             return;
         }
-        fetch.chunkBytes = Math.max(MIN_CHUNK_BYTES, fetch.chunkBytes / 2);
+        fetch.windowBytes = Math.max(MIN_WINDOW_BYTES, fetch.chunkBytes());
         fetch.growsAfterChunks = Math.min(MAX_CHUNKS_BEFORE_GROWTH, fetch.growsAfterChunks * 2);
         retryMissingChunks(fetch, incoming);
     }

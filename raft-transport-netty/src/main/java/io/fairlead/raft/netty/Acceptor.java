@@ -8,6 +8,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
+import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -37,7 +39,7 @@ final class Acceptor {
     private record Key(long memberId, Lane lane) {}
 
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
-    private static final int MAX_READ_BYTES = 256 << 10;
+    private static final int MAX_READ_BYTES = 64 << 10;
     /**
      * The limit on connections that have not completed the handshake, which includes calls. Without it, any client
      * could use up the file descriptors that the Raft log needs.
@@ -93,7 +95,7 @@ final class Acceptor {
                         limitPendingHandshakes(channel);
                         channel.pipeline()
                                 .addLast(new TlsMismatchHandler(config.tls().isPresent()));
-                        config.tls().ifPresent(tls -> channel.pipeline().addLast(tls.newServerHandler(channel)));
+                        config.tls().ifPresent(tls -> addTls(channel, tls.newServerHandler(channel)));
                         channel.pipeline().addLast(new InboundConnection.Handler(context, self, responder));
                     }
                 });
@@ -193,5 +195,12 @@ final class Acceptor {
 
     private static String logSuppressionKey(long memberId) {
         return "refused here " + memberId;
+    }
+
+    private static void addTls(Channel channel, SslHandler handler) {
+        if (!(handler.engine() instanceof ReferenceCountedOpenSslEngine)) {
+            channel.pipeline().addLast(new HeapInputHandler());
+        }
+        channel.pipeline().addLast(handler);
     }
 }
