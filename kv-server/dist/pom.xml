@@ -19,6 +19,7 @@
     <japicmp.skip>true</japicmp.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
+    <corretto-crypto.version>2.5.0</corretto-crypto.version>
 
     <distribution.directory>${project.basedir}/../target</distribution.directory>
   </properties>
@@ -31,6 +32,9 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-cli</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-quickstart</artifactId><version>${project.version}</version></dependency>
 
+    <!-- Unpacked into lib/native: see NativeCrypto. -->
+    <dependency><groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${corretto-crypto.version}</version><classifier>linux-x86_64</classifier><scope>runtime</scope></dependency>
+    <dependency><groupId>software.amazon.cryptools</groupId><artifactId>AmazonCorrettoCryptoProvider</artifactId><version>${corretto-crypto.version}</version><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>

@@ -38,6 +38,7 @@
         <exclude>io.fairlead:raft-transport-netty</exclude>
         <exclude>io.fairlead:kv-statemachine</exclude>
         <exclude>io.fairlead:kv-server</exclude>
+        <exclude>software.amazon.cryptools:*</exclude> <!-- This one is unpacked below. -->
       </excludes>
     </dependencySet>
     <dependencySet>
@@ -53,6 +54,22 @@
           <include>META-INF/native/*.so</include>
         </includes>
       </unpackOptions>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>lib/native/crypto-amd64</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes><include>software.amazon.cryptools:AmazonCorrettoCryptoProvider:jar:linux-x86_64</include></includes>
+      <unpack>true</unpack>
+      <unpackOptions><includes><include>com/**</include></includes></unpackOptions>
+    </dependencySet>
+    <dependencySet>
+      <outputDirectory>lib/native/crypto-aarch64</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>runtime</scope>
+      <includes><include>software.amazon.cryptools:AmazonCorrettoCryptoProvider:jar:linux-aarch_64</include></includes>
+      <unpack>true</unpack>
+      <unpackOptions><includes><include>com/**</include></includes></unpackOptions>
     </dependencySet>
   </dependencySets>
 </assembly>

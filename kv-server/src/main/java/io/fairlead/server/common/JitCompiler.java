@@ -9,7 +9,13 @@ public final class JitCompiler {
 
     private JitCompiler() {}
 
-    /** Whether the optimizing compiler is disabled, as it is with a member's default options. */
+    /** The compiler and the number of CPUs, from which the start scripts choose it, for the log. */
+    public static String describe() {
+        return "compiler=" + (isQuickOnly() ? "quick (C1)" : "optimizing (C2)") + " cpus="
+                + Runtime.getRuntime().availableProcessors();
+    }
+
+    /** Whether the optimizing compiler is disabled, as it is by default for a member with fewer than four CPUs. */
     public static boolean isQuickOnly() {
         return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith(OPTION))

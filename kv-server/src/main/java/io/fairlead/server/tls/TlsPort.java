@@ -4,7 +4,6 @@ import io.fairlead.raft.netty.Tls;
 import io.fairlead.server.StartException;
 import io.fairlead.server.common.DaemonThreads;
 import io.fairlead.server.common.Internal;
-import io.fairlead.server.common.JitCompiler;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -21,22 +20,17 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Creates the SSL contexts for either client or peer connections. Uses the JDK provider: BoringSSL is no faster for
- * such short messages (decision 14).
+ * Creates the SSL contexts for either client or peer connections. Uses the JDK's engine (decision 14), with the
+ * ciphers of {@link NativeCrypto}.
  */
 public final class TlsPort {
 
-    private static final List<String> CHACHA20 = List.of(
-            "TLS_CHACHA20_POLY1305_SHA256",
-            "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256",
-            "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256");
     private static final int MAX_THREADS = 4;
     private static final long IDLE_SECONDS = 10;
     /** Runs the slow parts of handshakes, which would delay the other connections of an event loop. */
@@ -71,6 +65,7 @@ public final class TlsPort {
      */
     public static TlsPort open(
             TlsRules rules, Encryption encryption, Path selfSignedDirectory, Collection<String> hosts) {
+        NativeCrypto.install();
         boolean isSelfSigned = !rules.inbound().areSet();
         KeyFiles files = isSelfSigned
                 ? SelfSignedCertificates.loadOrCreate(selfSignedDirectory, hosts, encryption.selfSignedYears())
@@ -162,7 +157,8 @@ public final class TlsPort {
         if (rules.requiresClientCertificates()) {
             builder.clientAuth(ClientAuth.REQUIRE).trustManager(trustManager());
         }
-        return build(builder, protocols);
+        SslContext context = build(builder, protocols);
+        return encryption.ciphers().isEmpty() ? CipherOrder.followClientIfAesIsFast(context) : context;
     }
 
     /** The context for outbound connections. The remote certificate must be valid for the requested host. */
@@ -177,15 +173,8 @@ public final class TlsPort {
     private SslContext build(SslContextBuilder builder, String... protocols) {
         if (!encryption.ciphers().isEmpty()) {
             builder.ciphers(encryption.ciphers(), SupportedCipherSuiteFilter.INSTANCE);
-        } else if (JitCompiler.isQuickOnly()) {
-            // Only the optimizing compiler uses the CPU's AES instructions. Without them, ChaCha20 is five times as
-            // fast.
-            builder.ciphers(
-                    null,
-                    (none, defaults, supported) -> Stream.concat(
-                                    CHACHA20.stream().filter(supported::contains), defaults.stream())
-                            .distinct()
-                            .toArray(String[]::new));
+        } else {
+            CipherOrder.putFastestFirst(builder);
         }
         if (protocols.length > 0) {
             builder.applicationProtocolConfig(new ApplicationProtocolConfig(

@@ -1,6 +1,7 @@
 package io.fairlead.cli.kvctl.client;
 
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.tls.CipherOrder;
 import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
@@ -51,6 +52,7 @@ public record ClientTlsConfig(
                             SelectorFailureBehavior.NO_ADVERTISE,
                             SelectedListenerFailureBehavior.ACCEPT,
                             "h2"));
+            CipherOrder.putFastestFirst(builder);
             if (skipsVerification) {
                 builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
             } else if (caFile != null) {

@@ -21,6 +21,7 @@ import io.fairlead.kv.proto.SnapshotResponse;
 import io.fairlead.server.RestoredCluster;
 import io.fairlead.server.StartException;
 import io.fairlead.server.common.ByteSizes;
+import io.fairlead.server.tls.NativeCrypto;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -52,6 +53,7 @@ public final class SnapshotCommands {
                             description = "The file to write. An existing file is replaced. With -, the snapshot"
                                     + " goes to standard output and is not verified.")
                     Path file) {
+        NativeCrypto.install(); // For TLS, and for the checksum.
         ClusterClient client = session.client();
         if (client.endpoints().size() > 1) {
             throw CommandException.badArguments(
