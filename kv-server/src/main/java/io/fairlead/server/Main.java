@@ -2,6 +2,7 @@ package io.fairlead.server;
 
 import io.fairlead.server.bootstrap.HeapSizer;
 import io.fairlead.server.bootstrap.SystemdNotifier;
+import io.fairlead.server.common.JitCompiler;
 import io.fairlead.server.logging.MemberLog;
 import io.fairlead.server.logging.Secrets;
 import io.fairlead.server.settings.GatewayOptions;
@@ -54,6 +55,12 @@ public final class Main {
             return;
         }
         HeapSizer.start();
+        LoggerFactory.getLogger(Main.class)
+                .info(
+                        "JVM settings: java={} {} max-heap={}MiB",
+                        Runtime.version(),
+                        JitCompiler.describe(),
+                        Runtime.getRuntime().maxMemory() >> 20);
         ServerProcess process = new ServerProcess(program, config);
         if (!process.start()) {
             return;

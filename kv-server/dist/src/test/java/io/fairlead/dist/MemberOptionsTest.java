@@ -18,7 +18,9 @@ class MemberOptionsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', '', +UseG1GC TieredStopAtLevel=1",
+        "'', -XX:ActiveProcessorCount=3, +UseG1GC TieredStopAtLevel=1",
+        "'', -XX:ActiveProcessorCount=4, +UseG1GC TieredStopAtLevel=4",
+        "-XX:TieredStopAtLevel=1, -XX:ActiveProcessorCount=16, TieredStopAtLevel=1",
         "'', -XX:ActiveProcessorCount=1 -XX:MaxRAM=512m, +UseG1GC",
         "-XX:TieredStopAtLevel=4, '', +UseG1GC TieredStopAtLevel=4",
         "-XX:+UseSerialGC -Xmx1g, -Xmx64m, +UseSerialGC MaxHeapSize=67108864",
@@ -50,5 +52,32 @@ class MemberOptionsTest {
 
         assertThat(output).contains(expected.split(" "));
         assertThat(java.waitFor()).as(output).isZero();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "cpu.max, max 100000, 16",
+        "pod/member/cpu.max, 400000 100000, 4",
+        "pod/cpu.max, 350000 100000, 3",
+        "other/cpu.max, 100000 100000, 16",
+        "cpu.max, 6400000 100000, 16",
+        "cpu/cpu.cfs_quota_us, 200000, 2",
+        "cpu/cpu.cfs_quota_us, -1, 16"
+    })
+    void available_cpus_are_those_of_the_machine_within_the_limits_of_the_container(
+            String file, String limit, int expected) throws Exception {
+        Files.writeString(Files.createDirectory(home.resolve("cpu")).resolve("cpu.cfs_period_us"), "100000\n");
+        Files.createDirectories(home.resolve(file).getParent());
+        Files.writeString(home.resolve(file), limit + "\n");
+
+        Process shell = new ProcessBuilder(
+                        "sh",
+                        "-euc",
+                        "nproc() { echo 16; }; . src/dist/lib/scripts/cpus.sh; available_cpus \"$0\" /pod/member",
+                        home.toString())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(shell.getInputStream()).asString(StandardCharsets.UTF_8).isEqualTo(expected + "\n");
     }
 }

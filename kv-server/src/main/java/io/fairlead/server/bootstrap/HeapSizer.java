@@ -11,7 +11,8 @@ import java.util.TimerTask;
 /**
  * Keeps G1's heap proportional to the live data. G1 resizes the heap at the end of marking, when it still counts the
  * garbage as used. Fixed free ratios therefore either enlarge the heap in every cycle, or let marking run all the time.
- * This class lets the heap grow only while most collections find the old generation above the marking threshold.
+ * This class lets the heap grow only while it is small, or while most collections find the old generation above the
+ * marking threshold.
  *
  * <p><b>Threads:</b> its own timer.
  */
@@ -23,6 +24,9 @@ public final class HeapSizer {
 
     /** More young collections than a cycle usually takes, including its first mixed collections. */
     private static final int MAX_PRESSURE = 12;
+
+    /** Below this size, a busy member would mark about once a second to save a few megabytes. */
+    private static final long SMALL_HEAP_BYTES = 96 << 20;
 
     private final int thresholdPercent;
     private long lastCollections;
@@ -38,7 +42,7 @@ public final class HeapSizer {
         int direction = oldBytes * 100 < heapBytes * thresholdPercent ? -1 : 1;
         pressure = Math.max(0, Math.min(pressure + direction * (collections - lastCollections), MAX_PRESSURE + 1L));
         lastCollections = collections;
-        return pressure > MAX_PRESSURE;
+        return pressure > MAX_PRESSURE || heapBytes < SMALL_HEAP_BYTES;
     }
 
     /** Starts sizing, unless the operator has chosen another collector, an adaptive threshold or the free ratios. */
