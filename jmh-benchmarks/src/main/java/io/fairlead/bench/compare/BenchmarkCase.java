@@ -57,6 +57,7 @@ public record BenchmarkCase(
     /** The cases that run only on request, because not every API supports them. */
     private static final List<BenchmarkCase> OPTIONAL_CASES = List.of(
             new BenchmarkCase("put-cold", Operation.PUT, 100, 10, 0, Integer.MAX_VALUE),
+            new BenchmarkCase("put-light", Operation.PUT, 10, 1, 20_000, 2_000).withKeysAndRate(0, 200),
             new BenchmarkCase("range", Operation.RANGE, 10, 10, 100_000, 20_000),
             new BenchmarkCase("lock", Operation.LOCK, 100, 10, 60_000, 30_000).withKeysAndRate(10_000, 0),
             new BenchmarkCase("put-100-on-100", Operation.PUT, 100, 100, 150_000, 60_000),

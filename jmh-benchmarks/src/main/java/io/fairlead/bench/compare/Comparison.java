@@ -150,7 +150,7 @@ final class Comparison {
     private List<Outcome> measureCase(List<RunningCluster> all, BenchmarkCase test, int round)
             throws IOException, InterruptedException {
         boolean isWatched = !test.watchSettings().equals(WatchSettings.NONE);
-        if (all.size() > 1 && !isWatched && test.rate() == 0) {
+        if (all.size() > 1 && !isWatched) {
             return measureInterleaved(all, test, round);
         }
         List<Outcome> outcomes = new ArrayList<>();
@@ -167,7 +167,7 @@ final class Comparison {
             throws IOException, InterruptedException {
         List<List<Outcome>> parts = new ArrayList<>();
         for (RunningCluster candidate : all) {
-            runCaseOnCluster(candidate, test.warmUpOnly());
+            runCaseOnCluster(candidate, test.rate() > 0 ? test.unthrottledWarmUp() : test.warmUpOnly());
             parts.add(new ArrayList<>());
         }
         for (int turn = 0; turn < settings.turns(); turn++) {

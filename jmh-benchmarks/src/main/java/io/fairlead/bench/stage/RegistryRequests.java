@@ -43,7 +43,7 @@ import org.openjdk.jmh.annotations.Warmup;
 public class RegistryRequests {
 
     private static final int INSTANCES_PER_SERVICE = 20;
-    private static final String METADATA = "{\"version\":\"1.2.0\",\"team\":\"shop\",\"stage\":\"blue\"}";
+    static final String METADATA = "{\"version\":\"1.2.0\",\"team\":\"shop\",\"stage\":\"blue\"}";
     private static final String LENGTH = "content-length: ";
 
     /** The API that the requests use. */
