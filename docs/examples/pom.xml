@@ -68,6 +68,9 @@
             <configuration>
               <pomIncludes><pomInclude>*/pom.xml</pomInclude></pomIncludes>
               <pomExcludes><pomExclude>target/pom.xml</pomExclude><pomExclude>simulation/pom.xml</pomExclude></pomExcludes>
+              <!-- They run last, when the other core is free. The locks keep two builds from downloading one file. -->
+              <parallelThreads>2</parallelThreads>
+              <mavenOpts>${test.jvm} -Daether.syncContext.named.factory=file-lock -Daether.syncContext.named.nameMapper=file-gav -Daether.syncContext.named.time=1800</mavenOpts>
             </configuration>
             <executions>
               <execution>
