@@ -333,6 +333,7 @@ public final class KvStore {
     }
 
     /** Like {@link #hash()}, but without the lease clock, so that it stays the same until something is written. */
+    @Internal
     public long dataHash() {
         return withCurrentView(view -> StoreHash.hash(view, rest -> TableHash.addTablesWithoutLeaseClock(rest, view)));
     }
