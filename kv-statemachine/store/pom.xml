@@ -11,7 +11,7 @@
   </parent>
   <artifactId>fairlead-store</artifactId>
   <name>Fairlead :: store</name>
-  <description>A replicated key-value store inside a JVM application, with maps, watches, locks and counters.</description>
+  <description>Replicated maps, watches, locks and counters for a JVM application, embedded or as a client of Fairlead servers.</description>
 
   <properties>
     <api>io.fairlead.store</api> <!-- the packages that are a promise: module-info has the same -->
@@ -22,6 +22,7 @@
     <!-- These are copied into the jar. -->
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId></dependency>
+    <dependency><groupId>io.netty</groupId><artifactId>netty-codec-http2</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><classifier>linux-aarch_64</classifier><scope>runtime</scope></dependency>
 
     <!-- These remain dependencies. RocksDB cannot be relocated, because its native code names its classes. -->

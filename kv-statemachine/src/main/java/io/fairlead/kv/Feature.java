@@ -124,7 +124,13 @@ public enum Feature {
      * Enables {@link KvCommand.Kind#LEASE_CLOCK}, and leases have deadlines on that clock. {@code LeaseRecorder} handles
      * lower feature levels.
      */
-    LEASE_CLOCK(4);
+    LEASE_CLOCK(4),
+
+    /**
+     * Enables what {@code fairlead-store} needs beyond level 3: clients of a server, counters in transactions, the forced
+     * release of locks, and queries for the leader's view of the members.
+     */
+    STORE_CLIENTS(4);
 
     private final int level;
 

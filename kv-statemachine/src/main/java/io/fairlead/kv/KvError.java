@@ -55,7 +55,9 @@ public enum KvError {
     /** A key with its value, a user or a role would be larger than its limit. */
     ITEM_TOO_LARGE(Code.INVALID_ARGUMENT, "limit exceeded"),
     /** The total of a built-in limit is reached. A retry fails until data is deleted or the limit is raised. */
-    CAPACITY_EXCEEDED(Code.RESOURCE_EXHAUSTED, "limit exceeded");
+    CAPACITY_EXCEEDED(Code.RESOURCE_EXHAUSTED, "limit exceeded"),
+    /** The sum of a counter and the added number does not fit into 64 bits. */
+    COUNTER_OVERFLOW(Code.OUT_OF_RANGE, "the counter would overflow");
 
     private final int code;
     private final String message;

@@ -4,7 +4,8 @@ import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.local.AbstractLocalMember;
+import io.fairlead.kv.local.AbstractBackend;
+import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchStream;
@@ -22,7 +23,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** A server as the application in its process uses it, across restarts. <b>Threads:</b> any. */
-public final class ReplicaMember extends AbstractLocalMember {
+public final class ReplicaMember extends AbstractBackend implements LocalMember {
     private final Supplier<Replica> replica;
 
     /** The newest revision of a completed operation. During a repair, the store is closed or behind it. */
@@ -95,6 +96,16 @@ public final class ReplicaMember extends AbstractLocalMember {
     @Override
     public WatchStream watch(WatchListener listener) {
         return replica.get().watch(Caller.SERVER, listener);
+    }
+
+    @Override
+    public boolean isReady() {
+        return replica.get().raftStatus().hasLeader();
+    }
+
+    @Override
+    public RuntimeException unavailable(String message) {
+        return ReplicaException.timedOut(message);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.fairlead.server.bootstrap;
 
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.lease.LeaseKeeper;
+import io.fairlead.kv.maintenance.ReplicationQuery;
 import io.fairlead.kv.maintenance.StoreMaintenance;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.spi.Worker;
@@ -152,9 +153,12 @@ public record StoreServices(
                 addresses::refresh);
         consensus
                 .group()
-                .setLeaderQueryHandler(request -> request.get(request.position()) == Members.FORMAT
-                        ? coordinator.handle(request)
-                        : leases.handleQuery(request));
+                .setLeaderQueryHandler(ReplicationQuery.addTo(
+                        request -> request.get(request.position()) == Members.FORMAT
+                                ? coordinator.handle(request)
+                                : leases.handleQuery(request),
+                        consensus.group(),
+                        consensus.raft().electionTimeout()));
     }
 
     private static Audit openAuditLog(AuditRules rules) {

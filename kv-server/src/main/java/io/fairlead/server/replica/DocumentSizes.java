@@ -36,11 +36,20 @@ public record DocumentSizes(int maxRequestBytes) {
         return Math.min(MAX_WRITE_BYTES, 6 * contentBytes() + OTHER_FIELDS_BYTES);
     }
 
-    /** The limit of a write. No client can send an atomic write, so the etcd API keeps its own limit for all keys. */
+    /** {@return the maximum size of a transaction of {@code fairlead-store}, which has a value twice if it compares it} */
+    public int storeUpdateBytes() {
+        return (int) Math.min(MAX_WRITE_BYTES, 2L * maxRequestBytes + OTHER_FIELDS_BYTES);
+    }
+
+    /** The limit of a write. No etcd client can send an atomic write, so that API keeps its own limit for all keys. */
     int limitOf(MessageLite write) {
-        return write instanceof AtomicWriteRequest atomic && putsDocument(atomic.getTxn())
-                ? writeBytes()
-                : maxRequestBytes;
+        if (!(write instanceof AtomicWriteRequest atomic)) {
+            return maxRequestBytes;
+        }
+        if (atomic.getReleasesEntryLeases()) {
+            return storeUpdateBytes();
+        }
+        return putsDocument(atomic.getTxn()) ? writeBytes() : maxRequestBytes;
     }
 
     static boolean putsDocument(TxnRequest txn) {

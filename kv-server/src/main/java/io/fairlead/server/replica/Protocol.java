@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 public enum Protocol {
     /** The native HTTP API, which the console and kvctl use. */
     HTTP("http"),
-    /** The etcd v3 API, over gRPC, gRPC-Web or the JSON gateway. */
-    ETCD("etcd", "etcdserverpb.", "v3lockpb.", "v3electionpb."),
+    /** The etcd v3 API, over gRPC, gRPC-Web or the JSON gateway, and its additions for {@code fairlead-store}. */
+    ETCD("etcd", "etcdserverpb.", "v3lockpb.", "v3electionpb.", "fairlead.store."),
     ETCD_V2("etcd-v2"),
     EUREKA("eureka"),
     CONSUL("consul"),

@@ -16,10 +16,12 @@ import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.lease.LeaseKeeper;
 import io.fairlead.kv.lease.QuorumClock;
 import io.fairlead.kv.lease.TimeToLive;
+import io.fairlead.kv.maintenance.ReplicationQuery;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.User;
+import io.fairlead.kv.remote.ReplicationState;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.space.Quota;
 import io.fairlead.kv.watch.WatchListener;
@@ -782,6 +784,12 @@ public final class Replica implements AutoCloseable {
     @Internal
     public CompletionStage<List<FollowerStatus>> followers() {
         return resume(group.followers());
+    }
+
+    /** {@return the leader's view of the members} */
+    @Internal
+    public CompletionStage<ReplicationState> replication() {
+        return resume(ReplicationQuery.send(group));
     }
 
     /** The time since this member last heard from a leader; zero on the leader. */

@@ -64,6 +64,12 @@ public final class ReplicaException extends RuntimeException {
         return new ReplicaException(Reason.STOPPED, true, message);
     }
 
+    /** {@return the failure of a request that has timed out without an effect} */
+    @Internal
+    public static ReplicaException timedOut(String message) {
+        return new ReplicaException(Reason.TIMED_OUT, true, message);
+    }
+
     /** Translates a failure of the Raft group. Other failures are bugs and are rethrown. */
     static ReplicaException of(Throwable failure) {
         Throwable cause = Failures.unwrap(failure);

@@ -42,6 +42,7 @@ public final class AtomicWriteExecutor {
     private final KeyExecutor keyExecutor;
     private final LeaseExecutor leaseExecutor;
     private final TreeExecutor tree;
+    private final RelativeWrites relativeWrites;
     private final Runnable writeBatch;
     private final StoredVersion found = new StoredVersion();
 
@@ -59,6 +60,7 @@ public final class AtomicWriteExecutor {
         limits = store.limits();
         leaseExecutor = new LeaseExecutor(store, writeBatch);
         tree = new TreeExecutor(store);
+        relativeWrites = new RelativeWrites(keys);
     }
 
     /**
@@ -69,6 +71,14 @@ public final class AtomicWriteExecutor {
      * @param term the term of the command's log entry
      */
     public KvResult execute(AtomicWriteRequest write, String user, long term, int maxResponseBytes) {
+        if (!RelativeWrites.isRelative(write) || !featureLevel.supports(Feature.STORE_CLIENTS)) {
+            return executePlain(write, user, term, maxResponseBytes);
+        }
+        AtomicWriteRequest.Builder plain = write.toBuilder();
+        return relativeWrites.resolve(plain).orElseGet(() -> executePlain(plain.build(), user, term, maxResponseBytes));
+    }
+
+    private KvResult executePlain(AtomicWriteRequest write, String user, long term, int maxResponseBytes) {
         TxnRequest txn = write.getTxn();
         if (write.getTerm() != 0 && write.getTerm() != term) {
             return KvResult.failed(KvError.LEADER_CHANGED);

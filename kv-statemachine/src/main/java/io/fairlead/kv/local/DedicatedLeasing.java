@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** Gives each request its own lease, as etcd's clients do. Revoking it removes the key and fails a late write. */
-record DedicatedLeasing(LocalMember member, Duration ttl) implements LockLeasing {
+record DedicatedLeasing(Backend member, Duration ttl) implements LockLeasing {
     @Override
     public CompletionStage<LocalLease> lease() {
         return LocalLease.grant(member, ttl);

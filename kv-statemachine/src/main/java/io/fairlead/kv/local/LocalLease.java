@@ -30,11 +30,11 @@ public final class LocalLease {
     /** Limits the TTL that the timers use, so that deadlines cannot overflow. */
     private static final long MAX_TIMER_NANOS = Long.MAX_VALUE / 4;
 
-    private final LocalMember member;
+    private final Backend member;
     private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final long ttlNanos;
     private final LossNotice notice;
-    private final LocalMember.Listener stopListener = this::onStopped;
+    private final Backend.Listener stopListener = this::onStopped;
     private final CompletableFuture<LocalLease> granted = new CompletableFuture<>();
     private final CompletableFuture<Void> revokeAttempted = new CompletableFuture<>();
     private final Set<Runnable> endListeners = new LinkedHashSet<>();
@@ -46,7 +46,7 @@ public final class LocalLease {
     /** Guarded by this, so that a lease that one thread has seen as expired is never extended. */
     private long deadlineNanos;
 
-    private LocalLease(LocalMember member, long seconds) {
+    private LocalLease(Backend member, long seconds) {
         this.member = member;
         ttlNanos = Math.min(MAX_TIMER_NANOS, TimeUnit.SECONDS.toNanos(seconds));
         notice = new LossNotice(member.urgentCallbacks());
@@ -57,7 +57,7 @@ public final class LocalLease {
      *
      * @param ttl rounded up to whole seconds
      */
-    public static CompletableFuture<LocalLease> grant(LocalMember member, Duration ttl) {
+    public static CompletableFuture<LocalLease> grant(Backend member, Duration ttl) {
         long seconds = Math.max(1, Math.min(ttl.toSeconds(), Long.MAX_VALUE - 1) + (ttl.toNanosPart() > 0 ? 1 : 0));
         LocalLease lease = new LocalLease(member, seconds);
         member.addListener(lease.stopListener);
@@ -194,7 +194,8 @@ public final class LocalLease {
                     member.write(
                             KvCommand.Kind.LEASE_REVOKE,
                             LeaseRevokeRequest.newBuilder().setID(id).build()),
-                    result -> onRevocationResult(WorkerSteps.isCleanedUp(result)),
+                    result -> onRevocationResult(
+                            WorkerSteps.isCleanedUp(result) || member.isDenial(member.toException(result))),
                     failure -> onRevocationResult(false));
         }
     }

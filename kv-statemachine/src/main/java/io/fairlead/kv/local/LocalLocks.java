@@ -24,7 +24,7 @@ public final class LocalLocks {
     /** The timeout of a request that waits without a limit. */
     public static final Duration NO_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE);
 
-    private final LocalMember member;
+    private final Backend member;
     private final Map<ByteString, LockQueueView> views = new HashMap<>();
 
     /** Concurrent, because a request to a stopped member ends on its caller's thread. */
@@ -36,12 +36,12 @@ public final class LocalLocks {
      * How the caller gets its result.
      *
      * @param executor completes the future
-     * @param toResult converts the holder, which is absent after a timeout
+     * @param toResult converts the holder, which is absent if the lock was busy until the timeout
      */
     public record Delivery<T>(Executor executor, Function<Optional<LockClaim>, T> toResult) {}
 
     /** Creates the locks of a member. They use no resources while there is no request. */
-    public LocalLocks(LocalMember member) {
+    public LocalLocks(Backend member) {
         this.member = member;
     }
 
@@ -69,7 +69,7 @@ public final class LocalLocks {
         return notified;
     }
 
-    LocalMember member() {
+    Backend member() {
         return member;
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the member's worker, except for {@link #start}.
  */
-final class LockAcquisition<T> implements LocalMember.Listener {
+final class LockAcquisition<T> implements Backend.Listener {
     /** How long the report of a timeout waits for the withdrawal, so that the caller's next request finds it done. */
     private static final long WITHDRAWAL_NANOS = 250_000_000;
 
@@ -20,7 +20,7 @@ final class LockAcquisition<T> implements LocalMember.Listener {
     private static final long MIN_ATTEMPT_NANOS = 1_000_000_000;
 
     private final LocalLocks locks;
-    private final LocalMember member;
+    private final Backend member;
     private final ByteString prefix;
     private final LockLeasing leasing;
     private final LocalLocks.Delivery<T> delivery;
@@ -99,7 +99,7 @@ final class LockAcquisition<T> implements LocalMember.Listener {
 
     /** A waiter outlasts any outage. A new request gets a second attempt, which is enough for a failover. */
     void onFailure(Throwable failure) {
-        if (hasWaited || !(hasRetried || isOverdue)) {
+        if (!member.isDenial(failure) && (hasWaited || !(hasRetried || isOverdue))) {
             retry();
         } else {
             fail(failure);
@@ -134,8 +134,11 @@ final class LockAcquisition<T> implements LocalMember.Listener {
         }
     }
 
+    /** Only a lock that is known to be busy gives an empty result. Otherwise all callers would skip their work silently. */
     private void timeOut() {
-        if (decide()) {
+        if (!hasWaited || !member.isReady()) {
+            fail(member.unavailable("cannot find out in time whether the lock is free"));
+        } else if (decide()) {
             withdraw();
             CompletableFuture<Void> withdrawn = claimRemoved().copy();
             member.worker().schedule(WITHDRAWAL_NANOS, () -> withdrawn.complete(null));

@@ -9,6 +9,7 @@ import io.fairlead.kv.proto.RequestOp;
 import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
+import io.fairlead.raft.spi.Worker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -19,8 +20,11 @@ import java.util.concurrent.CompletionStage;
  * <p><b>Threads:</b> any thread may call the public methods. The rest runs on the member's worker.
  */
 public final class LockClaim {
+    /** A holder watches for a forced release only after this time, so that a short hold costs no watch. */
+    private static final long UNWATCHED_NANOS = 500_000_000;
+
     private final LocalLocks locks;
-    private final LocalMember member;
+    private final Backend member;
     private final LockAcquisition<?> request;
     private final ByteString prefix;
     private final LocalLease lease;
@@ -30,6 +34,7 @@ public final class LockClaim {
     private final Runnable leaseListener = this::onLost;
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private LockLeasing.Written written = LockLeasing.Written.NO;
+    private Worker.Timer watchTimer = () -> {};
     private boolean isWriting;
     private boolean isWithdrawn;
 
@@ -82,7 +87,7 @@ public final class LockClaim {
             return;
         }
         lease.addEndListener(leaseListener);
-        RequestOp put = LockKeys.put(ticket.key(), ByteString.EMPTY, lease.id());
+        RequestOp put = LockKeys.put(ticket.key(), ticket.value(), lease.id());
         TxnRequest.Builder append =
                 TxnRequest.newBuilder().addCompare(LockKeys.isEmpty(prefix)).addSuccess(put);
         if (waits || !ownsQueue) {
@@ -145,9 +150,14 @@ public final class LockClaim {
         } else if (ownsQueue) {
             position.onWaiting();
         }
-        // A holder needs the view only if other clients can delete its key.
-        if (!isWithdrawn && !(wasEmpty && ownsQueue)) {
-            locks.viewOf(prefix).add(ticket.key(), revision, position);
+        if (isWithdrawn) {
+            return;
+        }
+        Runnable observe = () -> locks.viewOf(prefix).add(ticket.key(), revision, position);
+        if (wasEmpty && ownsQueue) {
+            watchTimer = member.worker().schedule(UNWATCHED_NANOS, observe);
+        } else {
+            observe.run();
         }
     }
 
@@ -165,6 +175,7 @@ public final class LockClaim {
         }
         isWithdrawn = true;
         var unused = notice.send();
+        watchTimer.cancel();
         lease.removeEndListener(leaseListener);
         locks.stopObserving(prefix, createRevision);
         if (!isWriting) {

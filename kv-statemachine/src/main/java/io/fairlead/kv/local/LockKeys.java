@@ -80,7 +80,6 @@ public final class LockKeys {
     }
 
     private static ByteString endOf(ByteString prefix) {
-        byte[] end = KeyRange.ofPrefix(prefix.toByteArray()).to();
-        return ByteString.copyFrom(end == null ? new byte[1] : end);
+        return KeyMap.endOf(KeyRange.ofPrefix(prefix.toByteArray()));
     }
 }

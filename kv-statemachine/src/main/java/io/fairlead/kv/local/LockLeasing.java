@@ -11,13 +11,13 @@ import java.util.concurrent.CompletionStage;
  */
 public interface LockLeasing {
     /** Gives each request its own lease, and shares the queues with etcd's clients. */
-    static LockLeasing dedicated(LocalMember member, Duration ttl) {
+    static LockLeasing dedicated(Backend member, Duration ttl) {
         return new DedicatedLeasing(member, ttl);
     }
 
     /** Attaches all requests to the member's lease. Keys with {@code guardPrefix} must have no other use. */
-    static LockLeasing shared(LocalMember member, MemberLease lease, ByteString guardPrefix) {
-        return new SharedLeasing(member, lease, guardPrefix);
+    static LockLeasing shared(Backend member, MemberLease lease, ByteString guardPrefix, String instance) {
+        return new SharedLeasing(member, lease, guardPrefix, instance);
     }
 
     /** Returns the lease for a new key. */
@@ -33,6 +33,11 @@ public interface LockLeasing {
     interface Ticket {
         /** Returns the key. */
         ByteString key();
+
+        /** Returns the value of the key. */
+        default ByteString value() {
+            return ByteString.EMPTY;
+        }
 
         /** Returns the conditions for the write, which keep it from taking effect after the removal. */
         List<Compare> guards();

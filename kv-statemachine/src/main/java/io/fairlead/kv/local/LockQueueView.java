@@ -2,14 +2,8 @@ package io.fairlead.kv.local;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
-import io.fairlead.kv.KvResult;
-import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Event;
 import io.fairlead.kv.proto.KeyValue;
-import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
-import io.fairlead.kv.watch.WatchSpec;
-import io.fairlead.kv.watch.WatchStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Threads:</b> the member's worker.
  */
-final class LockQueueView implements LocalMember.Listener {
+final class LockQueueView implements Backend.Listener {
     /** Is notified of the position of a key, possibly several times of the same one. */
     interface Observer {
         void onFirst(long revision);
@@ -36,11 +30,12 @@ final class LockQueueView implements LocalMember.Listener {
         void onDeleted();
     }
 
-    private record Scan(List<KeyValue> keys, long revision) {}
+    /** A refusal, such as for a limit, is likely to be repeated. */
+    private static final long REFUSED_RETRY_NANOS = 1_000_000_000;
 
     private record Observed(ByteString key, Observer observer) {}
 
-    private final LocalMember member;
+    private final Backend member;
     private final ByteString prefix;
     private final KeyRange range;
 
@@ -51,7 +46,7 @@ final class LockQueueView implements LocalMember.Listener {
     private long revision;
     private @Nullable Feed feed;
 
-    LockQueueView(LocalMember member, ByteString prefix) {
+    LockQueueView(Backend member, ByteString prefix) {
         this.member = member;
         this.prefix = prefix;
         range = KeyRange.ofPrefix(prefix.toByteArray());
@@ -100,18 +95,11 @@ final class LockQueueView implements LocalMember.Listener {
         closeFeed();
         Feed next = new Feed();
         feed = next;
-        WorkerSteps.after(member, member.read(false, true, this::scan), next::start, failure -> next.reloadLater());
-    }
-
-    private Scan scan(KvStore store) {
-        List<KeyValue> keys = new ArrayList<>();
-        KvResult result = store.scan(range, 0, found -> {
-            if (LockKeys.isInQueue(prefix, found.getKey())) {
-                keys.add(found.toBuilder().clearValue().build());
-            }
-        });
-        keys.sort(Comparator.comparingLong(KeyValue::getCreateRevision));
-        return new Scan(keys, result.revision());
+        WorkerSteps.after(
+                member,
+                member.scanQueue(prefix),
+                next::start,
+                failure -> next.reloadAfter(member.isDenial(failure) ? REFUSED_RETRY_NANOS : WorkerSteps.RETRY_NANOS));
     }
 
     private void apply(List<Event> events) {
@@ -152,23 +140,25 @@ final class LockQueueView implements LocalMember.Listener {
     }
 
     /** One scan and the watch that continues it. It has no effect after it is replaced. */
-    private final class Feed implements WatchListener {
-        private @Nullable WatchStream stream;
+    private final class Feed implements Backend.Subscriber {
+        private Backend.@Nullable Subscription stream;
 
-        void start(Scan scan) {
+        void start(KeyMap.Scan scan) {
             if (feed != this) {
                 return;
             }
             queue.clear();
-            scan.keys.forEach(found -> queue.put(found.getKey(), found.getCreateRevision()));
-            revision = scan.revision;
-            stream = member.watch(this);
-            stream.create(WatchSpec.of(range, revision + 1));
+            scan.entries().stream()
+                    .filter(found -> LockKeys.isInQueue(prefix, found.getKey()))
+                    .sorted(Comparator.comparingLong(KeyValue::getCreateRevision))
+                    .forEachOrdered(found -> queue.put(found.getKey(), found.getCreateRevision()));
+            revision = scan.revision();
+            stream = member.watch(range, revision + 1, this);
             List.copyOf(byCreateRevision.keySet()).forEach(LockQueueView.this::report);
         }
 
-        void reloadLater() {
-            member.worker().schedule(WorkerSteps.RETRY_NANOS, () -> {
+        void reloadAfter(long delayNanos) {
+            member.worker().schedule(delayNanos, () -> {
                 if (feed == this) {
                     reload();
                 }
@@ -181,41 +171,27 @@ final class LockQueueView implements LocalMember.Listener {
         }
 
         @Override
-        public void changed(long watchId, WatchEvents events) {
+        public void onEvents(List<Event> events, boolean isFragment) {
             member.worker().execute(() -> {
                 if (feed == this) {
-                    apply(events.events());
+                    apply(events);
                 }
             });
         }
 
         @Override
-        public void compacted(long watchId, long compactedRevision) {
-            reloadLater();
+        public void onCompacted() {
+            reloadAfter(WorkerSteps.RETRY_NANOS);
         }
 
         @Override
-        public void refused(Refusal refusal, long atRevision) {
-            reloadLater();
+        public void onInterrupted() {
+            reloadAfter(0);
         }
 
         @Override
-        public void limitExceeded(String limit, long atRevision) {
-            reloadLater();
+        public void onFailed(RuntimeException cause) {
+            reloadAfter(REFUSED_RETRY_NANOS);
         }
-
-        @Override
-        public void aborted() {
-            reloadLater();
-        }
-
-        @Override
-        public void created(long watchId, long atRevision) {}
-
-        @Override
-        public void cancelled(long watchId, long atRevision) {}
-
-        @Override
-        public void progress(long watchId, long atRevision) {}
     }
 }

@@ -8,7 +8,6 @@ import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RequestOp;
-import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import java.util.concurrent.CompletionStage;
@@ -20,7 +19,7 @@ import java.util.concurrent.ThreadLocalRandom;
  * <p><b>Threads:</b> one at a time. No method blocks.
  */
 public final class MapWrite {
-    private final LocalMember member;
+    private final Backend member;
     private final AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
     private final TxnRequest.Builder txn = TxnRequest.newBuilder();
 
@@ -34,7 +33,7 @@ public final class MapWrite {
     public record Outcome(boolean succeeded, boolean removed, long revision) {}
 
     /** Creates a write without conditions or changes. */
-    public MapWrite(LocalMember member) {
+    public MapWrite(Backend member) {
         this.member = member;
     }
 
@@ -42,6 +41,12 @@ public final class MapWrite {
     public MapWrite require(Compare condition) {
         txn.addCompare(condition);
         return this;
+    }
+
+    /** Adds the condition that a counter has a value. One that does not exist has 0. This needs what {@link #add} does. */
+    public MapWrite requireCounter(Compare hasValue) {
+        write.addCounterCompares(txn.getCompareCount());
+        return require(hasValue);
     }
 
     /** Returns the condition that a key was last written at a revision, or does not exist if that is 0. */
@@ -85,6 +90,12 @@ public final class MapWrite {
         return put(key, value, lease);
     }
 
+    /** Adds to a counter. This needs {@link #commitWithEntryLeases}, and {@code Feature.STORE_CLIENTS}. */
+    public MapWrite add(ByteString key, ByteString delta) {
+        write.addAdditions(txn.getSuccessCount());
+        return put(key, delta, 0);
+    }
+
     /** Removes a key if it exists. */
     public MapWrite remove(ByteString key) {
         txn.addSuccess(RequestOp.newBuilder()
@@ -109,10 +120,7 @@ public final class MapWrite {
     }
 
     private Outcome outcome(KvResult result) {
-        if (result.isError()) {
-            throw member.toException(result);
-        }
-        TxnResponse response = result.toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser());
+        TxnResponse response = KeyMap.parse(member, result, TxnResponse.parser());
         boolean removed = response.getResponsesCount() > 0
                 && response.getResponses(0).getResponseDeleteRange().getDeleted() > 0;
         return new Outcome(response.getSucceeded(), removed, result.revision());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any. The stages complete on the member's worker, except for that of {@link #lost}.
  */
 public final class MemberLease {
-    private final LocalMember member;
+    private final Backend member;
     private final Duration ttl;
 
     // Guarded by this, so that a caller gets a valid lease without waiting for the worker.
@@ -22,7 +22,7 @@ public final class MemberLease {
     private final CompletableFuture<Void> revoked = new CompletableFuture<>();
 
     /** Creates the lease without granting it. */
-    public MemberLease(LocalMember member, Duration ttl) {
+    public MemberLease(Backend member, Duration ttl) {
         this.member = member;
         this.ttl = ttl;
         nextLoss = new LossNotice(member.urgentCallbacks());

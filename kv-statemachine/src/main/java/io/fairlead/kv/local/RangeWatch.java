@@ -1,22 +1,22 @@
 package io.fairlead.kv.local;
 
+import com.google.protobuf.TextFormat;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
-import io.fairlead.kv.KvStore;
 import io.fairlead.kv.proto.Event;
-import io.fairlead.kv.watch.WatchEvents;
-import io.fairlead.kv.watch.WatchListener;
-import io.fairlead.kv.watch.WatchSpec;
-import io.fairlead.kv.watch.WatchStream;
+import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.RangeResponse;
+import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +31,7 @@ import org.slf4j.LoggerFactory;
 public final class RangeWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RangeWatch.class);
     private static final long MAX_QUEUED_BYTES = 1 << 20;
+    private static final int PAGE_ENTRIES = 5_000;
     private static final int EVENT_OVERHEAD_BYTES = 256;
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -45,17 +46,20 @@ public final class RangeWatch implements AutoCloseable {
 
     /** A receiver that can start over. The watch of any other receiver ends if the history that it needs is gone. */
     public interface SnapshotReceiver extends Receiver {
-        /** Called with all entries of the range. */
+        /** Called with all entries of the range, or with the first ones if they are too large. */
         void onSnapshot(KeyMap.Scan snapshot);
+
+        /** Called with the next page after a snapshot, or a page, that has a rest. */
+        void onSnapshotPage(KeyMap.Scan page);
     }
 
     /** The position of a watch that needs a snapshot, because it has followed a wrong history. */
     private static final long NO_POSITION = Long.MIN_VALUE;
 
-    private final LocalMember member;
+    private final Backend member;
     private final KeyRange range;
     private final Receiver receiver;
-    private final LocalMember.Listener lifeCycle = new LifeCycle();
+    private final Backend.Listener lifeCycle = new LifeCycle();
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicInteger taskCount = new AtomicInteger();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -67,7 +71,10 @@ public final class RangeWatch implements AutoCloseable {
     /** How many changes of the next revision have been delivered. A very large revision arrives in parts. */
     private int deliveredOfNext;
 
-    private RangeWatch(LocalMember member, KeyRange range, long after, Receiver receiver) {
+    /** The part of the snapshot at {@link #position} that is still to be delivered. */
+    private @Nullable KeyRange snapshotRest;
+
+    private RangeWatch(Backend member, KeyRange range, long after, Receiver receiver) {
         this.member = member;
         this.range = range;
         this.position = after;
@@ -75,14 +82,14 @@ public final class RangeWatch implements AutoCloseable {
     }
 
     /** Starts to deliver the changes after a revision, which this member need not have reached yet. */
-    public static RangeWatch after(LocalMember member, KeyRange range, long revision, Receiver receiver) {
+    public static RangeWatch after(Backend member, KeyRange range, long revision, Receiver receiver) {
         RangeWatch watch = new RangeWatch(member, range, revision, receiver);
         watch.start(watch::subscribe);
         return watch;
     }
 
     /** Starts to deliver a snapshot, and then the changes after it. */
-    public static RangeWatch from(LocalMember member, KeyRange range, KeyMap.Scan snapshot, SnapshotReceiver receiver) {
+    public static RangeWatch from(Backend member, KeyRange range, KeyMap.Scan snapshot, SnapshotReceiver receiver) {
         RangeWatch watch = new RangeWatch(member, range, snapshot.revision(), receiver);
         watch.start(() -> watch.startOver(snapshot, receiver));
         return watch;
@@ -109,10 +116,15 @@ public final class RangeWatch implements AutoCloseable {
         }
     }
 
-    private void end(Throwable cause) {
+    private void end(Throwable cause, boolean isExpected) {
         if (!ended.getAndSet(true)) {
             release();
             enqueue(() -> {
+                if (isExpected) {
+                    LOG.info("a watch has ended: prefix={} reason={}", describeRange(), cause.getMessage());
+                } else {
+                    LOG.warn("a watch has failed, and delivers no more changes: prefix={}", describeRange(), cause);
+                }
                 try {
                     receiver.onEnd(cause);
                 } catch (Throwable e) {
@@ -122,6 +134,10 @@ public final class RangeWatch implements AutoCloseable {
         }
     }
 
+    private String describeRange() {
+        return TextFormat.escapeBytes(range.from());
+    }
+
     private void release() {
         member.removeListener(lifeCycle);
         closeStream();
@@ -129,8 +145,9 @@ public final class RangeWatch implements AutoCloseable {
 
     private void closeStream() {
         Subscription current = subscription;
-        if (current != null) {
-            current.stream.close();
+        Backend.Subscription stream = current == null ? null : current.stream;
+        if (stream != null) {
+            stream.close();
         }
     }
 
@@ -138,8 +155,10 @@ public final class RangeWatch implements AutoCloseable {
         closeStream();
         Subscription next = new Subscription();
         subscription = next;
-        if (position != NO_POSITION) {
-            next.stream.create(WatchSpec.of(range, position + 1));
+        if (snapshotRest != null) {
+            next.readPage(snapshotRest);
+        } else if (position != NO_POSITION) {
+            next.stream = member.watch(range, position + 1, next);
         } else {
             next.startOverOrEnd(KvResult.failed(
                     KvError.CORRUPT, "this member's data was wrong and has been replaced: read it again"));
@@ -149,7 +168,8 @@ public final class RangeWatch implements AutoCloseable {
         }
     }
 
-    private void skipTo(long revision) {
+    private void skipTo(long revision, @Nullable KeyRange rest) {
+        snapshotRest = rest;
         position = revision;
         deliveredOfNext = 0;
         subscribe();
@@ -159,7 +179,7 @@ public final class RangeWatch implements AutoCloseable {
         if (snapshot.revision() < position) {
             subscribe(); // The store is catching up after a repair, and the receiver must not go back in time.
         } else {
-            skipTo(snapshot.revision());
+            skipTo(snapshot.revision(), snapshot.rest());
             target.onSnapshot(snapshot);
         }
     }
@@ -171,10 +191,7 @@ public final class RangeWatch implements AutoCloseable {
                     task.run();
                 }
             } catch (Throwable e) {
-                if (isOpen()) {
-                    LOG.warn("ending a watch because its listener or codec threw an exception", e);
-                    end(e);
-                }
+                end(e, false);
             }
         };
     }
@@ -194,7 +211,7 @@ public final class RangeWatch implements AutoCloseable {
         });
     }
 
-    private final class LifeCycle implements LocalMember.Listener {
+    private final class LifeCycle implements Backend.Listener {
         @Override
         public void onRestarted() {
             enqueue(guarded(RangeWatch.this::subscribe));
@@ -202,19 +219,19 @@ public final class RangeWatch implements AutoCloseable {
 
         @Override
         public void onRestartedAfterDivergence() {
-            enqueue(guarded(() -> skipTo(NO_POSITION)));
+            enqueue(guarded(() -> skipTo(NO_POSITION, null)));
         }
 
         @Override
         public void onStopped(RuntimeException cause) {
-            end(cause);
+            end(cause, true);
         }
     }
 
     /** One stream of the store. Its messages are dropped once another subscription has replaced it. */
-    private final class Subscription implements WatchListener {
+    private final class Subscription implements Backend.Subscriber {
         private final AtomicLong queuedBytes = new AtomicLong();
-        private final WatchStream stream = member.watch(this);
+        private volatile Backend.@Nullable Subscription stream;
         private int duplicates = deliveredOfNext;
 
         private void submit(Runnable task) {
@@ -231,22 +248,22 @@ public final class RangeWatch implements AutoCloseable {
         }
 
         @Override
-        public void changed(long watchId, WatchEvents batch) {
-            long bytes = batch.events().stream()
+        public void onEvents(List<Event> events, boolean isFragment) {
+            long bytes = events.stream()
                     .mapToLong(event -> event.getSerializedSize() + EVENT_OVERHEAD_BYTES)
                     .sum();
             queuedBytes.addAndGet(bytes);
             submit(() -> {
-                deliver(batch);
+                deliver(events, isFragment);
                 long left = queuedBytes.addAndGet(-bytes);
                 if (left < MAX_QUEUED_BYTES && left + bytes >= MAX_QUEUED_BYTES) {
-                    stream.resume();
+                    Objects.requireNonNull(stream).resume();
                 }
             });
         }
 
-        private void deliver(WatchEvents batch) {
-            for (Event event : batch.events()) {
+        private void deliver(List<Event> events, boolean isFragment) {
+            for (Event event : events) {
                 if (duplicates > 0) {
                     duplicates--;
                 } else if (isOpen()) {
@@ -256,23 +273,20 @@ public final class RangeWatch implements AutoCloseable {
                     receiver.onEvent(event);
                 }
             }
-            if (!batch.isFragment() && deliveredOfNext > 0) {
+            if (!isFragment && deliveredOfNext > 0) {
                 position++;
                 deliveredOfNext = 0;
             }
         }
 
         @Override
-        public void compacted(long watchId, long compactedRevision) {
-            submit(() -> {
-                long after = position;
-                read(store -> store.unchangedThrough(range, after), this::continueAfterCompaction);
-            });
+        public void onCompacted() {
+            submit(() -> after(member.unchangedThrough(range, position), this::continueAfterCompaction));
         }
 
         private void continueAfterCompaction(long unchangedThrough) {
             if (unchangedThrough > position) {
-                skipTo(unchangedThrough);
+                skipTo(unchangedThrough, null);
             } else {
                 startOverOrEnd(KvResult.failed(KvError.COMPACTED));
             }
@@ -280,54 +294,55 @@ public final class RangeWatch implements AutoCloseable {
 
         private void startOverOrEnd(KvResult error) {
             if (receiver instanceof SnapshotReceiver target) {
-                read(
-                        store -> KeyMap.scan(store, range, member.maxListingBytes()),
-                        scan -> scan.ifPresentOrElse(
-                                snapshot -> startOver(snapshot, target), () -> end(KeyMap.tooLarge(member))));
+                after(
+                        member.scan(range, member.maxListingBytes(), position == NO_POSITION),
+                        snapshot -> startOver(snapshot, target));
             } else {
-                end(member.toException(error));
+                onFailed(member.toException(error));
             }
         }
 
-        private <T> void read(Function<KvStore, T> reader, Consumer<T> next) {
-            var unused = member.read(position == NO_POSITION, true, reader).whenComplete((result, failure) -> {
+        private void readPage(KeyRange rest) {
+            RangeRequest request = KeyMap.request(rest)
+                    .setRevision(position)
+                    .setLimit(PAGE_ENTRIES)
+                    .build();
+            after(member.page(request, true), result -> {
+                if (result.isError() && result.error() == KvError.COMPACTED) {
+                    LOG.warn(
+                            "a watch starts its snapshot again, because it took longer than the history is kept: prefix={}",
+                            describeRange());
+                    skipTo(NO_POSITION, null);
+                    return;
+                }
+                RangeResponse response = KeyMap.parse(member, result, RangeResponse.parser());
+                KeyMap.Scan page = KeyMap.Scan.of(rest, response.getKvsList(), position, response.getMore());
+                skipTo(position, page.rest());
+                ((SnapshotReceiver) receiver).onSnapshotPage(page);
+            });
+        }
+
+        private <T> void after(CompletionStage<T> read, Consumer<T> next) {
+            var unused = read.whenComplete((result, failure) -> {
                 if (failure == null) {
                     submit(() -> next.accept(result));
+                } else if (member.isDenial(failure)) {
+                    submit(() -> end(Objects.requireNonNullElse(failure.getCause(), failure), false));
                 } else if (isOpen()) {
                     LOG.warn("a watch cannot read the store, and will try again: {}", failure.toString());
-                    member.worker().schedule(RETRY_NANOS, () -> submit(RangeWatch.this::subscribe));
+                    member.worker().schedule(RETRY_NANOS, this::onInterrupted);
                 }
             });
         }
 
         @Override
-        public void refused(Refusal refusal, long revision) {
-            end(new IllegalArgumentException("cannot create the watch: " + refusal));
+        public void onInterrupted() {
+            submit(RangeWatch.this::subscribe);
         }
 
         @Override
-        public void limitExceeded(String limit, long revision) {
-            end(member.toException(KvResult.failed(KvError.LIMIT_EXCEEDED, limit)));
-        }
-
-        @Override
-        public void aborted() {
-            end(new IllegalStateException("the store could not deliver the changes of a watch; see the log"));
-        }
-
-        @Override
-        public void created(long watchId, long revision) {
-            // The start revision is already known.
-        }
-
-        @Override
-        public void cancelled(long watchId, long revision) {
-            // Only whole streams are closed.
-        }
-
-        @Override
-        public void progress(long watchId, long revision) {
-            // Progress notifications are not requested.
+        public void onFailed(RuntimeException cause) {
+            submit(() -> end(cause, false));
         }
     }
 }

@@ -25,15 +25,17 @@ import org.jspecify.annotations.Nullable;
  * for the first one. A failed write starts a new generation of keys, so that it cannot affect a later request.
  */
 final class SharedLeasing implements LockLeasing {
-    private final LocalMember member;
+    private final Backend member;
     private final MemberLease memberLease;
     private final ByteString guardPrefix;
+    private final String instance;
     private final Map<ByteString, BitSet> usedSlots = new HashMap<>();
     private long generation;
     private @Nullable CompletableFuture<LocalLease> awaited;
     private List<CompletableFuture<LocalLease>> waiting = new ArrayList<>();
 
-    SharedLeasing(LocalMember member, MemberLease memberLease, ByteString guardPrefix) {
+    SharedLeasing(Backend member, MemberLease memberLease, ByteString guardPrefix, String instance) {
+        this.instance = instance;
         this.member = member;
         this.memberLease = memberLease;
         this.guardPrefix = guardPrefix;
@@ -99,6 +101,11 @@ final class SharedLeasing implements LockLeasing {
         @Override
         public ByteString key() {
             return key;
+        }
+
+        @Override
+        public ByteString value() {
+            return new LockOwner(instance, member.clock().wallMillis()).encode();
         }
 
         @Override

@@ -15,7 +15,7 @@ final class WorkerSteps {
 
     /** Passes the result or the failure of a stage to the worker. */
     static <T> void after(
-            LocalMember member, CompletionStage<T> stage, Consumer<T> onResult, Consumer<Throwable> onFailure) {
+            Backend member, CompletionStage<T> stage, Consumer<T> onResult, Consumer<Throwable> onFailure) {
         var unused = stage.whenComplete((result, failure) -> member.worker().execute(() -> {
             if (failure == null) {
                 onResult.accept(result);

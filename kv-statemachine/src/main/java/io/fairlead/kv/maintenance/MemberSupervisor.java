@@ -36,6 +36,16 @@ public final class MemberSupervisor<R> {
         /** Returns a blocking check of whether a peer follows a leader other than this member; empty without peers. */
         Optional<BooleanSupplier> peerProbe() throws IOException;
 
+        /** Returns whether a failure may end by itself, such as a full disk. The run is then closed, and opened again. */
+        default boolean isTemporary(Throwable failure) {
+            return false;
+        }
+
+        /** Returns whether it is worth opening a run after a temporary failure. It is asked every second. */
+        default boolean mayResume() {
+            return true;
+        }
+
         /** Reports a failure after which the member is not restarted. Called at most once, without the lock. */
         void onFailed(Throwable failure);
     }
@@ -175,6 +185,30 @@ public final class MemberSupervisor<R> {
         return isStopping() ? () -> {} : openOrRepair()::enable;
     }
 
+    private Runnable resume(Throwable failure) {
+        LOG.error("this member has stopped, and resumes when the cause has ended: {}", failure.toString());
+        takeCurrent().ifPresent(lifecycle::close);
+        try {
+            while (!stopping.await(1, TimeUnit.SECONDS)) {
+                try {
+                    if (lifecycle.mayResume()) {
+                        RunReports reports = openOrRepair();
+                        LOG.info("this member has resumed");
+                        return reports::enable;
+                    }
+                } catch (RuntimeException e) {
+                    if (!lifecycle.isTemporary(e)) {
+                        throw e;
+                    }
+                    LOG.warn("this member cannot resume yet: {}", e.toString());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return () -> fail(failure);
+    }
+
     private void fail(Throwable failure) {
         if (!isStopping()) {
             lifecycle.onFailed(failure);
@@ -210,6 +244,8 @@ public final class MemberSupervisor<R> {
             if (CorruptStore.isCauseOf(failure)) {
                 reaction.complete(
                         () -> runOnNewThread(() -> peersHaveLeader(failure) ? repair(failure) : () -> fail(failure)));
+            } else if (lifecycle.isTemporary(failure)) {
+                reaction.complete(() -> runOnNewThread(() -> resume(failure)));
             } else {
                 reaction.complete(() -> lifecycle.onFailed(failure));
             }

@@ -14,14 +14,18 @@ final class HistorySize {
     private static final int BUCKETS_PER_QUOTA = 256;
 
     private final KvStore store;
-    private final long bucketBytes;
+
     private final Deque<Bucket> buckets = new ArrayDeque<>();
     private long measuredRevision;
+    private long bucketBytes;
 
     private record Bucket(long lastRevision, long obsoleteBytes) {}
 
-    HistorySize(KvStore store, long quotaBytes) {
+    HistorySize(KvStore store) {
         this.store = store;
+    }
+
+    void setQuota(long quotaBytes) {
         bucketBytes = quotaBytes / BUCKETS_PER_QUOTA;
     }
 

@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,7 +66,7 @@ public final class Quota implements AutoCloseable {
     private final KvStore store;
     private final Worker worker;
     private final long bytes;
-    private final long limit;
+    private final long configuredLimit;
     private final QuotaAlarm alarm;
     private final Reserve reserve;
     private final AtomicLong bytesAwaitingReserve = new AtomicLong();
@@ -76,6 +77,8 @@ public final class Quota implements AutoCloseable {
     private final AtomicBoolean isCheckRequested = new AtomicBoolean();
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private volatile long checkAtBytes;
+    private volatile long limit;
+    private volatile LongSupplier allowedGrowth = () -> UNLIMITED;
     private Worker.@Nullable Timer nextCheck;
 
     /** Creates a quota that never compacts history, like etcd's. */
@@ -93,13 +96,25 @@ public final class Quota implements AutoCloseable {
         this.group = group;
         this.store = store;
         this.bytes = bytes == 0 ? DEFAULT_BYTES : bytes;
-        limit = bytes < 0 ? UNLIMITED : Math.min(this.bytes, UNLIMITED);
+        configuredLimit = bytes < 0 ? UNLIMITED : Math.min(this.bytes, UNLIMITED);
+        limit = configuredLimit;
         alarm = new QuotaAlarm(group, store, limit);
         reserve = new Reserve(limit);
         worker = workers.start("quota");
         compaction = compactsHistory ? new QuotaCompaction(group, store, worker, limit, this::requestUsageCheck) : null;
         used.set(store.dbSizeInUseBytes());
         requestUsageCheck();
+    }
+
+    /** Lowers the quota whenever the store may grow only by fewer bytes, such as for lack of disk space. */
+    public void limitGrowth(LongSupplier allowedBytes) {
+        allowedGrowth = allowedBytes;
+        requestUsageCheck();
+    }
+
+    /** Returns whether {@link #limitGrowth} has currently lowered the quota. */
+    public boolean isGrowthLimited() {
+        return limit < configuredLimit;
     }
 
     /** How large the store may grow; negative for no limit. */
@@ -246,6 +261,12 @@ public final class Quota implements AutoCloseable {
         try {
             long usedBytes = store.dbSizeInUseBytes();
             used.set(usedBytes);
+            // Rewriting files takes space for a while, and writes must not outrun it, so the limit stays until it is
+            // done.
+            if (compaction != null && !compaction.isWorking()) {
+                limit = Math.min(configuredLimit, usedBytes + allowedGrowth.getAsLong());
+                compaction.setQuota(limit);
+            }
             checkAtBytes = usedBytes + limit / CHECKS_PER_QUOTA;
             long missing = alarmHolds.get() > 0 ? 0 : alarm.clearIfSpaceAvailable(usedBytes);
             if (compaction != null) {

@@ -52,9 +52,9 @@ final class QuotaCompaction {
     private final KvStore store;
     private final Worker worker;
     private final Runnable onDone;
-    private final long quotaBytes;
-    private final long smallestStep;
     private final HistorySize history;
+    private long quotaBytes;
+    private long smallestStep;
     private boolean isWorking;
     private long maxFreeBytes;
     private long reclaimedRevision = -1;
@@ -65,10 +65,19 @@ final class QuotaCompaction {
         this.group = group;
         this.store = store;
         this.worker = worker;
-        this.quotaBytes = quotaBytes;
         this.onDone = onDone;
-        smallestStep = Math.max(1, (long) (quotaBytes * SMALLEST_STEP));
-        history = new HistorySize(store, quotaBytes);
+        history = new HistorySize(store);
+        setQuota(quotaBytes);
+    }
+
+    void setQuota(long bytes) {
+        quotaBytes = bytes;
+        smallestStep = Math.max(1, (long) (bytes * SMALLEST_STEP));
+        history.setQuota(bytes);
+    }
+
+    boolean isWorking() {
+        return isWorking;
     }
 
     /**

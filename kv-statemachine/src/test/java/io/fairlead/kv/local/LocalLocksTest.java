@@ -338,7 +338,8 @@ class LocalLocksTest {
         LockLeasing leasing = mode == Mode.DEDICATED
                 ? LockLeasing.dedicated(member, VirtualMembers.TTL)
                 : shared.computeIfAbsent(
-                        member, absent -> LockLeasing.shared(member, member.lease, ByteString.copyFromUtf8("guard")));
+                        member,
+                        absent -> LockLeasing.shared(member, member.lease, ByteString.copyFromUtf8("guard"), "test"));
         return member.locks.acquire(
                 LockKeys.prefixOf(ByteString.copyFromUtf8(name)),
                 leasing,

@@ -163,6 +163,11 @@ final class VirtualMembers implements AutoCloseable {
         }
 
         @Override
+        public RuntimeException unavailable(String message) {
+            return new IllegalStateException(message);
+        }
+
+        @Override
         public RuntimeException toException(KvResult error) {
             return new IllegalStateException(error.errorMessage());
         }

@@ -7,6 +7,7 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.local.Backend;
 import io.fairlead.kv.local.KeyMap;
 import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.local.RangeWatch;
@@ -115,6 +116,34 @@ class RangeWatchTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
+    void snapshot_in_pages_is_complete_despite_writes_repairs_and_compactions(long seed) throws IOException {
+        Random random = new Random(seed);
+        try (Member member = new Member(seed)) {
+            member.listingLimit = 300;
+            Recorder recorder = member.watchAfter(1);
+            Map<String, Long> model = new TreeMap<>();
+            for (int step = 0; step < 60; step++) {
+                int count = 1 + random.nextInt(12);
+                member.putMany(count);
+                IntStream.range(0, count).forEach(i -> model.put("k" + i, member.revision()));
+                if (random.nextInt(30) == 0) {
+                    member.repair(false);
+                } else if (random.nextBoolean()) {
+                    member.compact();
+                }
+                for (int tasks = random.nextInt(4); tasks > 0; tasks--) {
+                    member.workers.runOneTask();
+                }
+            }
+            member.workers.runUntilIdle();
+
+            assertThat(recorder.received).anyMatch(Change::isSnapshot);
+            assertThat(recorder.copy).isEqualTo(model);
+        }
+    }
+
     @Test
     void compacted_history_without_a_watched_change_is_skipped() {
         try (Member member = new Member(1)) {
@@ -171,7 +200,7 @@ class RangeWatchTest {
             member.put("k1", "");
             Recorder recorder = member.watchAfter(10);
 
-            member.listeners.forEach(LocalMember.Listener::onRestartedAfterDivergence);
+            member.listeners.forEach(Backend.Listener::onRestartedAfterDivergence);
             member.workers.runUntilIdle();
             member.put("k2", "");
             member.workers.runUntilIdle();
@@ -194,6 +223,11 @@ class RangeWatchTest {
         public void onSnapshot(KeyMap.Scan snapshot) {
             received.add(new Change("", snapshot.revision()));
             copy.clear();
+            onSnapshotPage(snapshot);
+        }
+
+        @Override
+        public void onSnapshotPage(KeyMap.Scan snapshot) {
             snapshot.entries().forEach(entry -> copy.put(entry.getKey().toStringUtf8(), entry.getModRevision()));
         }
 
@@ -224,6 +258,7 @@ class RangeWatchTest {
         private final List<Consumer<WatchedStore>> log = new ArrayList<>();
         WatchedStore store;
         private int repairs;
+        long listingLimit = Long.MAX_VALUE;
 
         Member(long seed) {
             workers = new SeededWorkers(seed);
@@ -292,6 +327,11 @@ class RangeWatchTest {
         }
 
         @Override
+        public RuntimeException unavailable(String message) {
+            return new IllegalStateException(message);
+        }
+
+        @Override
         public RuntimeException toException(KvResult error) {
             return new IllegalStateException(error.errorMessage());
         }
@@ -329,6 +369,11 @@ class RangeWatchTest {
         @Override
         public Executor urgentCallbacks() {
             throw new AssertionError("a watch has no deadline");
+        }
+
+        @Override
+        public long maxListingBytes() {
+            return listingLimit;
         }
 
         @Override

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Normalizes addresses, so that members can compare them. */
 final class Addresses {
@@ -33,13 +34,11 @@ final class Addresses {
         return address;
     }
 
+    static Stream<String> split(Collection<String> lists) {
+        return lists.stream().flatMap(SEPARATORS::splitAsStream).filter(text -> !text.isEmpty());
+    }
+
     static List<String> parseLists(Collection<String> lists) {
-        return lists.stream()
-                .flatMap(SEPARATORS::splitAsStream)
-                .filter(text -> !text.isEmpty())
-                .map(Addresses::parse)
-                .distinct()
-                .sorted()
-                .toList();
+        return split(lists).map(Addresses::parse).distinct().sorted().toList();
     }
 }

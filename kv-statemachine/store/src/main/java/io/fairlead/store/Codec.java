@@ -1,6 +1,8 @@
 package io.fairlead.store;
 
 import io.fairlead.kv.local.Utf8;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Objects;
@@ -71,5 +73,50 @@ public interface Codec<V> {
                 return decode.apply(bytes);
             }
         };
+    }
+
+    /**
+     * {@return a codec whose functions may throw checked exceptions, as Jackson's do} An {@link IOException} is wrapped in an
+     * {@link UncheckedIOException}, and any other checked one in an {@link IllegalArgumentException}.
+     *
+     * @param <V> the type of the values
+     * @param encode converts a value to bytes
+     * @param decode converts bytes to a value
+     */
+    static <V> Codec<V> ofChecked(Conversion<V, byte[]> encode, Conversion<byte[], V> decode) {
+        return of(
+                unchecked(Objects.requireNonNull(encode, "encode")),
+                unchecked(Objects.requireNonNull(decode, "decode")));
+    }
+
+    private static <T, R> Function<T, R> unchecked(Conversion<T, R> conversion) {
+        return input -> {
+            try {
+                return conversion.apply(input);
+            } catch (RuntimeException e) {
+                throw e;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            } catch (Exception e) {
+                throw new IllegalArgumentException("the codec has failed: " + e, e);
+            }
+        };
+    }
+
+    /**
+     * A function that may throw a checked exception.
+     *
+     * @param <T> the type of the input
+     * @param <R> the type of the result
+     */
+    @FunctionalInterface
+    interface Conversion<T, R> {
+        /**
+         * {@return the converted input, never null}
+         *
+         * @param input a value, or its bytes
+         * @throws Exception if it cannot be converted
+         */
+        R apply(T input) throws Exception;
     }
 }

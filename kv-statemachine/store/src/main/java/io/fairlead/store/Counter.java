@@ -1,10 +1,17 @@
 package io.fairlead.store;
 
 import io.fairlead.kv.KvCommand;
+import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.local.KeyMap;
-import io.fairlead.kv.local.LocalMember;
+import io.fairlead.kv.local.MapWrite;
 import io.fairlead.kv.proto.AddRequest;
+import io.fairlead.kv.proto.KeyValue;
+import java.util.Collections;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /**
  * A replicated 64-bit counter that starts at 0. All operations are linearizable. An addition is one log entry, however
@@ -16,10 +23,12 @@ public final class Counter {
     private final Calls calls;
     private final KeyMap stored;
     private final String name;
+    private final Supplier<Transaction> transactions;
 
-    Counter(LocalMember member, Calls calls, String name) {
+    Counter(StoreBackend member, Calls calls, Supplier<Transaction> transactions, String name) {
+        this.transactions = transactions;
         this.calls = calls;
-        this.stored = new KeyMap(member, Names.prefix('c', name), 0, true);
+        this.stored = new KeyMap(member, member.layout.prefixOf(KeyLayout.Kind.COUNTER, name), 0, true);
         this.name = name;
     }
 
@@ -65,6 +74,103 @@ public final class Counter {
     /** {@return a future for the result of {@link #incrementAndGet}} */
     public CompletableFuture<Long> incrementAndGetAsync() {
         return addAndGetAsync(1);
+    }
+
+    /**
+     * Sets the value.
+     *
+     * @param value the new value
+     */
+    public void set(long value) {
+        transactions.get().set(this, value).submit(MapWrite.Outcome::succeeded).await();
+    }
+
+    /**
+     * {@return a future for the result of {@link #set}}
+     *
+     * @param value the new value
+     */
+    public CompletableFuture<Void> setAsync(long value) {
+        return transactions
+                .get()
+                .set(this, value)
+                .submit(MapWrite.Outcome::succeeded)
+                .async()
+                .thenAccept(done -> {});
+    }
+
+    /**
+     * Sets the value if it is the expected one.
+     *
+     * @param expected the value that the counter must have
+     * @param value the new value
+     * @return whether the value was set
+     */
+    public boolean compareAndSet(long expected, long value) {
+        return transactions
+                .get()
+                .ifValue(this, expected)
+                .set(this, value)
+                .submit(MapWrite.Outcome::succeeded)
+                .await();
+    }
+
+    /**
+     * {@return a future for the result of {@link #compareAndSet}}
+     *
+     * @param expected the value that the counter must have
+     * @param value the new value
+     */
+    public CompletableFuture<Boolean> compareAndSetAsync(long expected, long value) {
+        return transactions
+                .get()
+                .ifValue(this, expected)
+                .set(this, value)
+                .submit(MapWrite.Outcome::succeeded)
+                .async();
+    }
+
+    /**
+     * Removes the counter, so that it takes no space and is 0 again.
+     *
+     * @return whether it was stored
+     */
+    public boolean remove() {
+        return transactions.get().remove(this).submit(MapWrite.Outcome::removed).await();
+    }
+
+    /**
+     * {@return a future for the result of {@link #remove}}
+     */
+    public CompletableFuture<Boolean> removeAsync() {
+        return transactions.get().remove(this).submit(MapWrite.Outcome::removed).async();
+    }
+
+    KeyMap stored() {
+        return stored;
+    }
+
+    String name() {
+        return name;
+    }
+
+    static CompletionStage<SortedMap<String, Long>> readAll(StoreBackend member) {
+        KeyMap keys = new KeyMap(member, member.layout.prefixOf(KeyLayout.Kind.COUNTER), 0, true);
+        return keys.list(keys.range(""))
+                .thenApplyAsync(
+                        scan -> {
+                            SortedMap<String, Long> values = new TreeMap<>();
+                            for (KeyValue entry : scan.entries()) {
+                                member.layout
+                                        .parse(entry.getKey())
+                                        .ifPresent(parsed -> values.put(
+                                                parsed.name(),
+                                                Codec.LONG.decode(
+                                                        entry.getValue().toByteArray())));
+                            }
+                            return Collections.unmodifiableSortedMap(values);
+                        },
+                        member.callbacks());
     }
 
     private Operation<?, Long> read() {

@@ -1,5 +1,8 @@
 package io.fairlead.store;
 
+import static io.fairlead.store.BuilderChecks.inRange;
+import static io.fairlead.store.BuilderChecks.require;
+
 import io.fairlead.kv.space.Quota;
 import io.fairlead.raft.netty.Tls;
 import io.fairlead.raft.spi.Transport;
@@ -9,12 +12,15 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
@@ -23,8 +29,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a replicated key-value store that runs inside the application. It offers maps, counters,
- * transactions and locks.
+ * A replicated key-value store with maps, counters, transactions and locks. It is {@linkplain #builder embedded} as a
+ * member, or {@linkplain #connect(String...) connected} to servers as a client. What is said of a member's locks, lease
+ * and entries also holds for a client. Backups and changes of the membership need a member, and fail on a client with
+ * {@link StoreException.Reason#UNSUPPORTED}.
  *
  * <pre>{@code
  * try (FairleadStore store = FairleadStore.builder(Path.of("data"))
@@ -45,20 +53,31 @@ public final class FairleadStore implements AutoCloseable {
     /** The threads that must not be interrupted. A callback of one store may be closing another. */
     private static final Set<Thread> CLOSING_THREADS = ConcurrentHashMap.newKeySet();
 
-    private final StoreMember member;
+    private final StoreBackend member;
     private final Calls calls;
     private final Locks locks;
-    private final Administration administration;
-    private final Departure departure;
+    private final StoreState state;
+    private final LockDirectory lockDirectory;
+    private final @Nullable Embedded embedded;
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private final CompletableFuture<Boolean> released = new CompletableFuture<>();
 
-    private FairleadStore(StoreSettings settings) {
-        member = StoreMember.open(settings);
+    /** The parts that a client lacks. */
+    private record Embedded(StoreMember member, Administration administration, Departure departure) {}
+
+    FairleadStore(StoreBackend backend, Duration leaseTtl, String instanceName) {
+        member = backend;
         calls = new Calls(member.callbacks());
-        locks = new Locks(member, calls, settings.leaseTtl());
-        administration = new Administration(member);
-        departure = new Departure(member, locks, administration);
+        locks = new Locks(member, calls, leaseTtl, instanceName.isEmpty() ? BuilderChecks.processName() : instanceName);
+        state = new StoreState(member);
+        lockDirectory = new LockDirectory(member);
+        if (backend instanceof StoreMember local) {
+            Administration administration = new Administration(local, state);
+            embedded = new Embedded(local, administration, new Departure(local, locks, administration));
+        } else {
+            embedded = null;
+        }
+        StoreBackend.clearThreadLocals();
     }
 
     /**
@@ -70,8 +89,52 @@ public final class FairleadStore implements AutoCloseable {
         return new Builder(directory);
     }
 
+    /**
+     * {@return a builder for a client of Fairlead servers} It needs no disk, and any number of clients can come and go.
+     *
+     * @param endpoints the client URLs of the servers of one cluster, such as {@code https://a:2379}; a string may list
+     *     several, separated by commas or spaces
+     */
+    public static ClientBuilder connect(String... endpoints) {
+        return connect(List.of(endpoints));
+    }
+
+    /**
+     * {@return a builder, as from {@link #connect(String...)}}
+     *
+     * @param endpoints the client URLs of the servers of one cluster
+     */
+    public static ClientBuilder connect(Collection<String> endpoints) {
+        return new ClientBuilder(endpoints);
+    }
+
+    /** {@return whether this is a member, and not a client of servers} */
+    public boolean isEmbedded() {
+        return embedded != null;
+    }
+
     StoreMember member() {
-        return member;
+        return Objects.requireNonNull(embedded).member();
+    }
+
+    private CompletionStage<Boolean> onMember(
+            String operation, String instead, Function<Embedded, CompletionStage<Boolean>> action) {
+        return embedded != null
+                ? action.apply(embedded)
+                : CompletableFuture.failedFuture(new StoreException(
+                        Reason.UNSUPPORTED,
+                        operation + " needs an embedded member, but this store is a client: use " + instead));
+    }
+
+    private CompletionStage<Boolean> writeBackup(Path file, boolean linearizable) {
+        return onMember(
+                "a backup",
+                "'kvctl snapshot save'",
+                parts -> parts.administration().backup(file, linearizable));
+    }
+
+    private CompletionStage<Boolean> depart() {
+        return onMember("leave()", "close()", parts -> parts.departure().leave());
     }
 
     /**
@@ -91,10 +154,15 @@ public final class FairleadStore implements AutoCloseable {
      * @param name at most 1 KiB in UTF-8
      */
     public Counter counter(String name) {
-        return new Counter(member, calls, name);
+        return new Counter(member, calls, this::transaction, name);
     }
 
-    /** {@return a new, empty transaction over the maps of this store} */
+    /** {@return the values of all stored counters, by name} The size limit is that of {@link StoreMap#list(String)}. */
+    public SortedMap<String, Long> counters() {
+        return calls.await(Counter.readAll(member), false);
+    }
+
+    /** {@return a new, empty transaction over the maps and counters of this store} */
     public Transaction transaction() {
         return new Transaction(member, calls, locks::memberLease);
     }
@@ -132,7 +200,8 @@ public final class FairleadStore implements AutoCloseable {
      * @param name the name of the lock
      * @param timeout how long to wait. The store has at least 1 second to find out whether the lock is free. With zero or
      *     less, the call waits only for that response, like any other write
-     * @return the lock, which the caller must close; empty after the timeout
+     * @return the lock, which the caller must close; empty if it was busy until the timeout
+     * @throws StoreException with {@code UNAVAILABLE} if no majority has responded, so that the lock may be free
      */
     public Optional<FencedLock> tryLock(String name, Duration timeout) {
         return locks.tryLock(name, timeout);
@@ -143,10 +212,57 @@ public final class FairleadStore implements AutoCloseable {
      *
      * @param name the name of the lock
      * @param timeout how long to wait
-     * @return a future for the lock, which is empty after the timeout
+     * @return a future for the lock, which is empty if it was busy until the timeout
      */
     public CompletableFuture<Optional<FencedLock>> tryLockAsync(String name, Duration timeout) {
         return locks.tryLockAsync(name, timeout);
+    }
+
+    /**
+     * {@return a reentrant view of a lock, which belongs to a thread} It excludes the holders of {@link #lock} too.
+     *
+     * @param name the name of the lock
+     */
+    public ReentrantFencedLock reentrantLock(String name) {
+        return locks.reentrant(name);
+    }
+
+    /**
+     * {@return who holds a lock and who waits for it; empty if it is free}
+     *
+     * @param name the name of the lock
+     */
+    public Optional<LockInfo> lockInfo(String name) {
+        return calls.await(lockDirectory.find(name), false);
+    }
+
+    /** {@return all locks that anyone holds, sorted by name} */
+    public List<LockInfo> locks() {
+        return calls.await(lockDirectory.list(), false);
+    }
+
+    /**
+     * Takes a lock from its holder. <b>The next waiter may get it before the holder has been told</b>, which takes up to half
+     * a second if it is reachable. Only {@link Transaction#ifHeld} and the fencing token protect against that.
+     *
+     * @param name the name of the lock
+     * @return whether a holder has lost the lock
+     */
+    public boolean forceUnlock(String name) {
+        return calls.await(lockDirectory.release(name, revision -> true), true);
+    }
+
+    /**
+     * Works like {@link #forceUnlock(String)}, but only if the lock has not passed on since it was seen.
+     *
+     * @param seen a result of {@link #lockInfo} or {@link #locks}
+     * @return whether that holder has lost the lock
+     */
+    public boolean forceUnlock(LockInfo seen) {
+        return calls.await(
+                lockDirectory.release(
+                        seen.name(), revision -> revision == seen.holder().revision()),
+                true);
     }
 
     /**
@@ -175,7 +291,7 @@ public final class FairleadStore implements AutoCloseable {
      * @param timeout after this time, a {@link StoreException} says what the member is waiting for
      */
     public void awaitReady(Duration timeout) {
-        calls.await(administration.whenReady(timeout), false);
+        calls.await(state.whenReady(timeout), false);
     }
 
     /**
@@ -185,7 +301,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> awaitReadyAsync(Duration timeout) {
-        return calls.async(administration.whenReady(timeout), done -> null);
+        return calls.async(state.whenReady(timeout), done -> null);
     }
 
     /**
@@ -195,7 +311,7 @@ public final class FairleadStore implements AutoCloseable {
      * @param file created or replaced atomically
      */
     public void backup(Path file) {
-        calls.await(administration.backup(file, true), true);
+        calls.await(writeBackup(file, true), true);
     }
 
     /**
@@ -205,7 +321,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> backupAsync(Path file) {
-        return calls.async(administration.backup(file, true), done -> null);
+        return calls.async(writeBackup(file, true), done -> null);
     }
 
     /**
@@ -215,7 +331,7 @@ public final class FairleadStore implements AutoCloseable {
      * @param file created or replaced atomically
      */
     public void backupLocal(Path file) {
-        calls.await(administration.backup(file, false), true);
+        calls.await(writeBackup(file, false), true);
     }
 
     /**
@@ -225,7 +341,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> backupLocalAsync(Path file) {
-        return calls.async(administration.backup(file, false), done -> null);
+        return calls.async(writeBackup(file, false), done -> null);
     }
 
     /**
@@ -237,7 +353,7 @@ public final class FairleadStore implements AutoCloseable {
      * is released.
      */
     public void leave() {
-        calls.await(departure.leave(), true);
+        calls.await(depart(), true);
     }
 
     /**
@@ -246,7 +362,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> leaveAsync() {
-        return calls.async(departure.leave(), done -> null);
+        return calls.async(depart(), done -> null);
     }
 
     /**
@@ -256,7 +372,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return whether there was a member with that address
      */
     public boolean removeMember(String address) {
-        return calls.await(remove(Addresses.parse(address)), true);
+        return calls.await(remove(address), true);
     }
 
     /**
@@ -266,11 +382,16 @@ public final class FairleadStore implements AutoCloseable {
      * @return whether there was a member with that address
      */
     public CompletableFuture<Boolean> removeMemberAsync(String address) {
-        return calls.async(remove(Addresses.parse(address)), removed -> removed);
+        return calls.async(remove(address), removed -> removed);
     }
 
-    private CompletionStage<Boolean> remove(String address) {
-        return address.equals(member.settings.address()) ? departure.leave() : administration.remove(address);
+    private CompletionStage<Boolean> remove(String text) {
+        return onMember("removeMember()", "'kvctl member remove'", parts -> {
+            String address = Addresses.parse(text);
+            return address.equals(member.address())
+                    ? depart()
+                    : parts.administration().remove(address);
+        });
     }
 
     /**
@@ -278,12 +399,17 @@ public final class FairleadStore implements AutoCloseable {
      * stop.
      */
     public StoreStatus status() {
-        return administration.status();
+        return state.status();
+    }
+
+    /** {@return which members are reachable, their lag, and how many more may fail} It does not block. */
+    public ClusterStatus clusterStatus() {
+        return state.clusterStatus();
     }
 
     /** {@return the current values of this member's metrics, sorted by name} The names are the same in every call. */
     public Map<String, Number> metrics() {
-        return administration.metrics();
+        return state.metrics();
     }
 
     /**
@@ -295,7 +421,7 @@ public final class FairleadStore implements AutoCloseable {
         if (known != null) {
             return isVoluntary(known) ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(known);
         }
-        return calls.async(administration.stopped(), cause -> {
+        return calls.async(state.stopped(), cause -> {
             if (!isVoluntary(cause)) {
                 throw cause;
             }
@@ -305,7 +431,10 @@ public final class FairleadStore implements AutoCloseable {
 
     private boolean isVoluntary(RuntimeException stopCause) {
         Reason reason = Failures.of(stopCause).reason();
-        return reason == Reason.CLOSED || (reason == Reason.REMOVED && departure.isRequested());
+        return reason == Reason.CLOSED
+                || (reason == Reason.REMOVED
+                        && embedded != null
+                        && embedded.departure().isRequested());
     }
 
     /**
@@ -327,7 +456,7 @@ public final class FairleadStore implements AutoCloseable {
     private void closeOnce() {
         if (isClosing.getAndSet(true)) {
             // The first call may be waiting for the callback or task that makes this one.
-            if (!Thread.currentThread().getName().startsWith(StoreMember.THREAD_PREFIX)) {
+            if (!Thread.currentThread().getName().startsWith(StoreBackend.THREAD_PREFIX)) {
                 released.join();
             }
             return;
@@ -337,7 +466,9 @@ public final class FairleadStore implements AutoCloseable {
             locks.close(new StoreException(Reason.CLOSED, "the store is closed"));
             wasInterrupted |= Thread.interrupted();
             member.close();
-            administration.close();
+            if (embedded != null) {
+                embedded.administration().close();
+            }
         } finally {
             // A callback that also closes the store must return before its thread can end.
             released.complete(true);
@@ -364,9 +495,10 @@ public final class FairleadStore implements AutoCloseable {
         private boolean allowsJoining;
         private String clusterName = "fairlead";
         private @Nullable Tls tls;
-        private Duration requestTimeout = Duration.ofSeconds(10);
+        private Duration requestTimeout = BuilderChecks.DEFAULT_REQUEST_TIMEOUT;
         private Duration electionTimeout = Duration.ofMillis(500);
-        private Duration leaseTtl = Duration.ofSeconds(10);
+        private Duration leaseTtl = BuilderChecks.DEFAULT_LEASE_TTL;
+        private String instanceName = "";
         private Duration historyRetention = Duration.ofMinutes(5);
         private long maxBytes = Quota.DEFAULT_BYTES;
         private @Nullable Path backup;
@@ -497,7 +629,7 @@ public final class FairleadStore implements AutoCloseable {
          * @return this builder
          */
         public Builder requestTimeout(Duration timeout) {
-            requestTimeout = inRange("requestTimeout", timeout, Duration.ofMillis(1), Duration.ofDays(1));
+            requestTimeout = BuilderChecks.requestTimeout(timeout);
             return this;
         }
 
@@ -519,13 +651,12 @@ public final class FairleadStore implements AutoCloseable {
          * @return this builder
          */
         public Builder leaseTtl(Duration ttl) {
-            require(ttl.toNanosPart() == 0, "leaseTtl must be a whole number of seconds");
-            leaseTtl = inRange("leaseTtl", ttl, Duration.ofSeconds(1), Duration.ofDays(1));
+            leaseTtl = BuilderChecks.leaseTtl(ttl);
             return this;
         }
 
         /**
-         * Sets how long past changes are kept for watches and paged listings. A full store discards them earlier.
+         * Sets how long past changes are kept for watches and paged listings. A full store or disk discards them earlier.
          *
          * @param retention from 1 second to 365 days, the same on all members; 5 minutes by default
          * @return this builder
@@ -562,6 +693,17 @@ public final class FairleadStore implements AutoCloseable {
             return this;
         }
 
+        /**
+         * Names this process in {@link FairleadStore#locks}.
+         *
+         * @param name at most 256 bytes in UTF-8; by default the address, or else the process ID and the host name
+         * @return this builder
+         */
+        public Builder instanceName(String name) {
+            instanceName = BuilderChecks.instanceName(name);
+            return this;
+        }
+
         Builder network(UnaryOperator<Transport> decorator) {
             network = decorator;
             return this;
@@ -592,7 +734,7 @@ public final class FairleadStore implements AutoCloseable {
                         "peers() is empty, so a new member creates a separate store of its own: directory={}",
                         directory);
             }
-            return new FairleadStore(new StoreSettings(
+            StoreMember member = StoreMember.open(new StoreSettings(
                     directory,
                     address,
                     listenAddress.isEmpty() ? address : listenAddress,
@@ -603,24 +745,11 @@ public final class FairleadStore implements AutoCloseable {
                     tls,
                     requestTimeout,
                     electionTimeout,
-                    leaseTtl,
                     historyRetention,
                     maxBytes,
                     backup,
                     network));
-        }
-
-        private static Duration inRange(String name, Duration value, Duration min, Duration max) {
-            require(
-                    value.compareTo(min) >= 0 && value.compareTo(max) <= 0,
-                    name + " is " + value + ", must be from " + min + " to " + max);
-            return value;
-        }
-
-        private static void require(boolean condition, String message) {
-            if (!condition) {
-                throw new IllegalArgumentException(message);
-            }
+            return new FairleadStore(member, leaseTtl, instanceName.isEmpty() ? address : instanceName);
         }
     }
 }

@@ -1,13 +1,14 @@
 package io.fairlead.store;
 
-import io.fairlead.kv.local.LocalMember;
+import io.fairlead.kv.local.Backend;
 import io.fairlead.kv.local.LockClaim;
 import io.fairlead.kv.proto.Compare;
 import java.util.concurrent.CompletableFuture;
 
 /**
  * A lock that this member has acquired. It is held until it is closed, the store is closed, or the member loses its
- * lease. It belongs to this object and not to a thread, so any thread may close it.
+ * lease. An operator can also {@linkplain FairleadStore#forceUnlock(String) release} it.
+ * It belongs to this object and not to a thread, so any thread may close it.
  *
  * <p>A member that cannot reach the leader gives up its locks at 90% of the lease's time to live, counted from when it
  * sent its last successful renewal. No other member can acquire them before 100%. The difference, 1 second by default,
@@ -17,11 +18,13 @@ import java.util.concurrent.CompletableFuture;
  * <p><b>Threads:</b> thread-safe.
  */
 public final class FencedLock implements AutoCloseable {
-    private final LocalMember member;
+    private final Backend member;
     private final Calls calls;
     private final LockClaim claim;
+    private final long token;
 
-    FencedLock(LocalMember member, Calls calls, LockClaim claim) {
+    FencedLock(StoreBackend member, Calls calls, LockClaim claim) {
+        token = claim.token() + member.tokenOffset();
         this.member = member;
         this.calls = calls;
         this.claim = claim;
@@ -32,7 +35,7 @@ public final class FencedLock implements AutoCloseable {
      * reject a write whose token is smaller than one that it has seen.
      */
     public long token() {
-        return claim.token();
+        return token;
     }
 
     /**
@@ -77,7 +80,7 @@ public final class FencedLock implements AutoCloseable {
         return claim.heldCondition();
     }
 
-    LocalMember member() {
+    Backend member() {
         return member;
     }
 

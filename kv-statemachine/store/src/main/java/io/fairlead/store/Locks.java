@@ -1,11 +1,12 @@
 package io.fairlead.store;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.local.LocalLocks;
-import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.local.LockLeasing;
 import io.fairlead.kv.local.MemberLease;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -27,11 +28,11 @@ final class Locks {
     /** How long closing waits for the revocation. Without a quorum, the lease expires later. */
     private static final Duration REVOKE_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final ByteString GUARD_PREFIX = ByteString.copyFromUtf8("g");
-
-    private final LocalMember member;
+    private final StoreBackend member;
     private final Calls calls;
     private final Duration ttl;
+    private final String instance;
+    private final Map<ReentrantFencedLock.Owner, ReentrantFencedLock.Hold> reentrantHolds = new ConcurrentHashMap<>();
     private final Set<SingletonTask> tasks = ConcurrentHashMap.newKeySet();
     private volatile Session session;
 
@@ -40,9 +41,12 @@ final class Locks {
 
     /** The parts that cannot be used again after a release. */
     private record Session(LocalLocks locks, MemberLease lease, LockLeasing leasing) {
-        static Session open(LocalMember member, Duration ttl) {
+        static Session open(StoreBackend member, Duration ttl, String instance) {
             MemberLease lease = new MemberLease(member, ttl);
-            return new Session(new LocalLocks(member), lease, LockLeasing.shared(member, lease, GUARD_PREFIX));
+            return new Session(
+                    new LocalLocks(member),
+                    lease,
+                    LockLeasing.shared(member, lease, member.layout.guardPrefix(), instance));
         }
 
         CompletableFuture<Void> notifyHolders(RuntimeException cause) {
@@ -50,11 +54,12 @@ final class Locks {
         }
     }
 
-    Locks(LocalMember member, Calls calls, Duration ttl) {
+    Locks(StoreBackend member, Calls calls, Duration ttl, String instance) {
         this.member = member;
         this.calls = calls;
         this.ttl = ttl;
-        session = Session.open(member, ttl);
+        this.instance = instance;
+        session = Session.open(member, ttl, instance);
         member.addListener(this::stopTasks);
     }
 
@@ -88,6 +93,17 @@ final class Locks {
         }
     }
 
+    Optional<FencedLock> tryLockUninterruptibly(String name, Duration timeout) {
+        CompletableFuture<Optional<FencedLock>> request = acquire(prefixOf(name), timeout, Runnable::run, lock -> lock);
+        request.handle((lock, failure) -> true).join();
+        return calls.await(request, false); // A completed future ignores the interrupt flag.
+    }
+
+    ReentrantFencedLock reentrant(String name) {
+        var unused = prefixOf(name);
+        return new ReentrantFencedLock(this, name, reentrantHolds);
+    }
+
     CompletableFuture<Optional<FencedLock>> tryLockAsync(String name, Duration timeout) {
         return acquire(prefixOf(name), timeout, member.callbacks(), lock -> lock);
     }
@@ -119,8 +135,8 @@ final class Locks {
                                 holder -> toResult.apply(holder.map(claim -> new FencedLock(member, calls, claim)))));
     }
 
-    private static ByteString prefixOf(String name) {
-        return Names.prefix('l', name);
+    private ByteString prefixOf(String name) {
+        return member.layout.prefixOf(KeyLayout.Kind.LOCK, name);
     }
 
     private synchronized void stopTasks(RuntimeException cause) {
@@ -159,7 +175,7 @@ final class Locks {
     /** Accepts requests again, with a new lease. */
     synchronized void resume() {
         if (stopCause == null) {
-            session = Session.open(member, ttl);
+            session = Session.open(member, ttl, instance);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.fairlead.store;
 
 import io.fairlead.kv.maintenance.MemberSupervisor;
-import io.fairlead.kv.rocks.NativeLibrary;
 import io.fairlead.raft.Survivor;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.runtime.ThreadWorkers;
@@ -63,7 +62,7 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
     }
 
     void start() throws IOException {
-        NativeLibrary.load();
+
         if (!directory.hasMember() && settings.peers().isEmpty()) {
             FirstStart.createAlone(settings, directory);
         } else if (directory.hasMember() && settings.backup() != null) {
@@ -153,6 +152,20 @@ final class MemberLifecycle implements MemberSupervisor.Lifecycle<Replica> {
                 .anyMatch(peer -> peer.leader() != 0
                         && peer.leader() != id
                         && peer.members().contains(id));
+    }
+
+    @Override
+    public boolean isTemporary(Throwable failure) {
+        boolean isFull = directory.disk().isCauseOf(failure);
+        if (isFull) {
+            withoutReplica = "the disk of this member is full; it resumes when there is space";
+        }
+        return isFull;
+    }
+
+    @Override
+    public boolean mayResume() {
+        return directory.disk().allowsStart();
     }
 
     @Override

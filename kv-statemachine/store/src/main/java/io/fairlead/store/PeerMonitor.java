@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds members that have moved, stores their new addresses, and finds out why there is no leader. It sends nothing
+ * Finds members that have moved, stores their new addresses, and finds out why there is no leader. It sends no survey
  * while there is a leader, the stored addresses match the settings, and no member rejects the connection.
  *
  * <p><b>Threads:</b> the worker. Any thread may call {@link #problem}.
@@ -33,12 +33,15 @@ final class PeerMonitor {
     private final RaftGroup<?> group;
     private final PeerTransport transport;
     private final Worker worker;
+    private final MemberHealth health;
     private long ticks;
     private volatile String unreachable = "";
     private volatile String conflict = "";
     private volatile boolean othersHaveLeader;
 
-    PeerMonitor(StoreSettings settings, RaftGroup<?> group, PeerTransport transport, Worker worker) {
+    PeerMonitor(
+            StoreSettings settings, RaftGroup<?> group, PeerTransport transport, Worker worker, MemberHealth health) {
+        this.health = health;
         this.settings = settings;
         this.group = group;
         this.transport = transport;
@@ -46,6 +49,8 @@ final class PeerMonitor {
     }
 
     void tick() {
+        health.askLeader(worker);
+        long leader = group.status().leader();
         Configuration members = group.configuration();
         Set<String> addresses = new TreeSet<>();
         members.members().stream()
@@ -66,11 +71,16 @@ final class PeerMonitor {
                     .ifPresent(addresses::add);
         }
         if (hasMoved
-                || group.status().leader() == 0
-                || (listsStrangers && ticks++ % TICKS_BETWEEN_CHECKS_OF_STRANGERS == 0)) {
+                || leader == 0
+                || ((listsStrangers || health.needsSurvey()) && ticks++ % TICKS_BETWEEN_CHECKS_OF_STRANGERS == 0)) {
             var unused = transport
                     .survey(addresses, members)
-                    .thenComposeAsync(this::onSurvey, worker::execute)
+                    .thenComposeAsync(
+                            survey -> {
+                                health.onSurvey(leader, survey);
+                                return onSurvey(survey);
+                            },
+                            worker::execute)
                     .whenComplete((done, failure) -> worker.schedule(TICK_NANOS, this::tick));
         } else {
             unreachable = "";

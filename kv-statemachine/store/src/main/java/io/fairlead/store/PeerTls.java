@@ -37,14 +37,17 @@ final class PeerTls {
     static Tls ofPem(Path certificate, Path key, Path ca) {
         try {
             Tls tls = Tls.ofPem(certificate, key, ca, true);
-            if (isMismatch(certificate, key)) {
-                throw new IllegalArgumentException(
-                        "the TLS key " + key + " does not belong to the first certificate in " + certificate);
-            }
+            requireMatch(certificate, key);
             return tls;
         } catch (InvalidConfigException e) {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
+    }
+
+    static void requireMatch(Path certificate, Path key) {
+        BuilderChecks.require(
+                !isMismatch(certificate, key),
+                "the TLS key " + key + " does not belong to the first certificate in " + certificate);
     }
 
     /** Returns whether the key certainly belongs to another certificate. A handshake would fail without saying why. */
@@ -84,7 +87,7 @@ final class PeerTls {
         return Tls.of(client, wrap(context, false));
     }
 
-    private static SslContext wrap(SSLContext context, boolean isClient) {
+    static SslContext wrap(SSLContext context, boolean isClient) {
         return new JdkSslContext(
                 context, isClient, null, IdentityCipherSuiteFilter.INSTANCE, null, ClientAuth.REQUIRE, null, false);
     }

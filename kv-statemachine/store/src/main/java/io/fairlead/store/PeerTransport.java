@@ -8,14 +8,12 @@ import io.fairlead.raft.netty.NettyTransportConfig;
 import io.fairlead.raft.runtime.ForwardingReceiver;
 import io.fairlead.raft.runtime.ForwardingTransport;
 import io.fairlead.raft.spi.Transport;
-import io.netty.util.concurrent.GlobalEventExecutor;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
@@ -23,15 +21,6 @@ import java.util.function.Supplier;
 final class PeerTransport extends ForwardingTransport {
     private static final long INFO_GROUP = -1;
     private static final byte INFO_REQUEST = 1;
-
-    static {
-        // Netty's Flight Recorder events are slow to set up. The property is private to the store if Netty is
-        // relocated.
-        String netty = GlobalEventExecutor.class.getPackageName().replace(".util.concurrent", "");
-        if (netty.contains("fairlead")) {
-            System.getProperties().putIfAbsent(netty + ".jfr.enabled", "false");
-        }
-    }
 
     private volatile Supplier<PeerInfo> info;
     private volatile LongConsumer onExpectedId = id -> {};
@@ -137,17 +126,6 @@ final class PeerTransport extends ForwardingTransport {
                         : super.onCall(groupId, callerId, request);
             }
         });
-    }
-
-    /** Waits for the thread on which Netty reports the end of its event loops. It ends after a second without work. */
-    static void awaitSharedThread() {
-        try {
-            GlobalEventExecutor.INSTANCE.awaitInactivity(2, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (IllegalStateException e) {
-            // The thread was never started.
-        }
     }
 
     /** The transport of a member without an address, which has nobody to talk to. */

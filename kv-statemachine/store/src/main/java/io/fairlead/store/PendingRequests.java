@@ -1,8 +1,5 @@
 package io.fairlead.store;
 
-import io.fairlead.kv.mvcc.StoreClosedException;
-import io.fairlead.kv.rocks.StorageException;
-import io.fairlead.raft.RaftException;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.store.StoreException.Reason;
 import java.time.Duration;
@@ -12,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,18 +18,21 @@ import org.jspecify.annotations.Nullable;
  * and returns here after an attempt that is known to have had no effect.
  *
  * <p><b>Threads:</b> any. The lock guards the bookkeeping only; attempts and completions run outside it.
+ *
+ * @param <C> what executes an attempt: the local replica, or a server
  */
-final class PendingRequests {
+final class PendingRequests<C> {
     private static final long TICK_NANOS = 10_000_000;
     private static final int OVERHEAD_BYTES = 512;
 
     private final Worker worker;
     private final Duration timeout;
-    private final Supplier<@Nullable Replica> replica;
+    private final Supplier<@Nullable C> target;
+    private final Predicate<C> isReady;
     private final Supplier<String> problem;
 
     /** All requests, in the order of their deadlines. */
-    private final Set<Request<?>> pending = new LinkedHashSet<>();
+    private final Set<Request<C, ?>> pending = new LinkedHashSet<>();
 
     private int waitingCount;
     private long bytes;
@@ -39,33 +40,39 @@ final class PendingRequests {
     private boolean isResuming;
     private @Nullable StoreException stopCause;
 
-    PendingRequests(Worker worker, Duration timeout, Supplier<@Nullable Replica> replica, Supplier<String> problem) {
+    PendingRequests(
+            Worker worker,
+            Duration timeout,
+            Supplier<@Nullable C> target,
+            Predicate<C> isReady,
+            Supplier<String> problem) {
+        this.isReady = isReady;
         this.worker = worker;
         this.timeout = timeout;
-        this.replica = replica;
+        this.target = target;
         this.problem = problem;
     }
 
     /** An operation. Each attempt ends with {@link #succeed} or {@link #attemptFailed}. */
-    abstract static class Request<T> {
+    abstract static class Request<C, T> {
         private final CompletableFuture<T> result = new CompletableFuture<>();
-        private final PendingRequests owner;
-        private final boolean writes;
+        private final PendingRequests<C> owner;
+        final boolean writes;
         private final int cost;
         private long deadlineNanos;
         private boolean isWaiting;
         private volatile @Nullable Throwable lastFailure;
 
-        Request(PendingRequests owner, boolean writes, int payloadBytes) {
+        Request(PendingRequests<C> owner, boolean writes, int payloadBytes) {
             this.owner = owner;
             this.writes = writes;
             cost = OVERHEAD_BYTES + 2 * payloadBytes; // A write is held as a message and as a log entry.
         }
 
-        abstract void attempt(Replica replica);
+        abstract void attempt(C target);
 
-        boolean canStart(Replica replica) {
-            return replica.isReady();
+        boolean canStart(C target) {
+            return owner.isReady.test(target);
         }
 
         /** Returns whether the request may exceed the memory limit, so that a burst of writes cannot cost a lease. */
@@ -73,7 +80,7 @@ final class PendingRequests {
             return false;
         }
 
-        final boolean isDone() {
+        public final boolean isDone() {
             return result.isDone();
         }
 
@@ -97,24 +104,24 @@ final class PendingRequests {
             }
         }
 
-        final void attemptFailed(Throwable failure) {
-            Throwable cause = Failures.unwrap(failure);
-            if (writes && cause instanceof RaftException raft && raft.effect() != RaftException.Effect.NONE) {
-                fail(Failures.withUnknownOutcome(
-                        new StoreException(Reason.UNAVAILABLE, false, cause.getMessage(), cause)));
-            } else if (cause instanceof RaftException
-                    || cause instanceof StoreClosedException
-                    || cause instanceof StorageException) {
-                lastFailure = cause;
-                owner.retryLater(this);
-            } else {
-                fail(cause);
-            }
+        void attemptFailed(Throwable failure) {
+            fail(failure);
         }
 
-        private void start(Replica replica) {
+        /** Waits for another attempt, after one that has had no effect. */
+        final void retry(Throwable cause) {
+            lastFailure = cause;
+            owner.retryLater(this);
+        }
+
+        /** Returns the reason of a timeout, given the failure of the last attempt. */
+        Reason reasonOfTimeout(@Nullable Throwable last) {
+            return Reason.UNAVAILABLE;
+        }
+
+        private void start(C target) {
             try {
-                attempt(replica);
+                attempt(target);
             } catch (RuntimeException e) {
                 attemptFailed(e);
             }
@@ -126,8 +133,8 @@ final class PendingRequests {
         }
     }
 
-    <T> CompletionStage<T> submit(Request<T> request) {
-        Replica current = replica.get();
+    <T> CompletionStage<T> submit(Request<C, T> request) {
+        C current = target.get();
         boolean startsNow = current != null && request.canStart(current);
         synchronized (this) {
             if (stopCause != null) {
@@ -157,14 +164,14 @@ final class PendingRequests {
         return request.result;
     }
 
-    private synchronized void retryLater(Request<?> request) {
+    private synchronized void retryLater(Request<C, ?> request) {
         if (pending.contains(request)) {
             request.isWaiting = true;
             waitingCount++;
         }
     }
 
-    private synchronized boolean remove(Request<?> request) {
+    private synchronized boolean remove(Request<C, ?> request) {
         if (!pending.remove(request)) {
             return false;
         }
@@ -174,19 +181,19 @@ final class PendingRequests {
     }
 
     private void tick() {
-        for (Request<?> request : takeExpired()) {
+        for (Request<C, ?> request : takeExpired()) {
             String cause = problem.get();
             Throwable last = request.lastFailure;
             if (cause.isEmpty()) {
                 cause = last == null ? "no quorum has answered" : String.valueOf(last.getMessage());
             }
             request.abort(new StoreException(
-                    last instanceof StorageException ? Reason.FAILED : Reason.UNAVAILABLE,
+                    request.reasonOfTimeout(last),
                     false,
                     "no result within " + timeout.toMillis() + " ms: " + cause,
                     last));
         }
-        Replica current = replica.get();
+        C current = target.get();
         if (current != null) {
             takeStartable(current).forEach(request -> request.start(current));
         }
@@ -205,20 +212,20 @@ final class PendingRequests {
         return pending.stream().anyMatch(request -> request.isWaiting && request.lastFailure != null);
     }
 
-    private synchronized List<Request<?>> takeExpired() {
+    private synchronized List<Request<C, ?>> takeExpired() {
         long now = System.nanoTime();
-        List<Request<?>> expired = pending.stream()
+        List<Request<C, ?>> expired = pending.stream()
                 .takeWhile(request -> request.deadlineNanos - now <= 0)
                 .toList();
         expired.forEach(this::remove);
         return expired;
     }
 
-    private synchronized List<Request<?>> takeStartable(Replica current) {
-        List<Request<?>> startable = new ArrayList<>();
+    private synchronized List<Request<C, ?>> takeStartable(C current) {
+        List<Request<C, ?>> startable = new ArrayList<>();
         if (waitingCount > 0) {
-            boolean wasReady = current.isReady();
-            for (Request<?> request : pending) {
+            boolean wasReady = isReady.test(current);
+            for (Request<C, ?> request : pending) {
                 if (request.isWaiting && (request.writes ? wasReady : request.canStart(current))) {
                     request.isWaiting = false;
                     waitingCount--;
@@ -236,7 +243,7 @@ final class PendingRequests {
 
     /** Fails all present and future requests. The first cause is kept. */
     void stop(StoreException cause) {
-        List<Request<?>> aborted;
+        List<Request<C, ?>> aborted;
         synchronized (this) {
             stopCause = stopCause == null ? cause : stopCause;
             aborted = List.copyOf(pending);

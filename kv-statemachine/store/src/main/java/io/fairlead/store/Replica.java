@@ -6,10 +6,12 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStateMachine;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.maintenance.MemberSupervisor;
+import io.fairlead.kv.maintenance.ReplicationQuery;
 import io.fairlead.kv.maintenance.StoreMaintenance;
 import io.fairlead.kv.mvcc.StoreClosedException;
 import io.fairlead.kv.proto.Member;
 import io.fairlead.kv.proto.RaiseFeatureLevelRequest;
+import io.fairlead.kv.remote.ReplicationState;
 import io.fairlead.kv.space.Retention;
 import io.fairlead.kv.watch.Watches;
 import io.fairlead.raft.Consistency;
@@ -62,6 +64,7 @@ final class Replica implements AutoCloseable {
     private final MemberSupervisor.Reports reports;
     private final Worker worker;
     private final PeerMonitor peers;
+    private final MemberHealth health;
     private final Deque<Runnable> closeSteps = new ArrayDeque<>();
     private final boolean startedWithData;
     private volatile boolean hasLeader;
@@ -78,7 +81,7 @@ final class Replica implements AutoCloseable {
         this.settings = settings;
         this.reports = reports;
         try {
-            RaftConfig config = settings.raftConfig();
+            RaftConfig config = settings.raftConfig(directory.disk().measureLogBytes());
             transport = new PeerTransport(settings, id);
             closeSteps.push(transport::close);
             KvStateMachine machine = KvStateMachine.open(directory.data().resolve("kv"), StoreSettings.kvOptions());
@@ -116,7 +119,11 @@ final class Replica implements AutoCloseable {
             closeSteps.push(maintenance::stopBackgroundTasks);
             worker = node.workers().start("peers");
             closeSteps.push(worker::close);
-            peers = new PeerMonitor(settings, group, transport, worker);
+            maintenance.quota().limitGrowth(directory.disk()::allowedGrowthBytes);
+            group.setLeaderQueryHandler(
+                    ReplicationQuery.addTo(maintenance.leases()::handleQuery, group, settings.electionTimeout()));
+            health = new MemberHealth(group, store, settings.address());
+            peers = new PeerMonitor(settings, group, transport, worker, health);
             transport.answerWith(this::describe);
             if (directory.wasCreatedAlone()) {
                 transport.reportExpectedIdsTo(this::stopIfReplacingMember);
@@ -266,6 +273,10 @@ final class Replica implements AutoCloseable {
         } catch (StoreClosedException e) {
             return false;
         }
+    }
+
+    ReplicationState replication() {
+        return health.describe();
     }
 
     boolean isFenced() {

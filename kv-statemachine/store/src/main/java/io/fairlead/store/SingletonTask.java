@@ -55,7 +55,7 @@ public final class SingletonTask implements AutoCloseable {
         this.name = name;
         this.body = body;
         this.requests = requests;
-        thread = new Thread(this::compete, StoreMember.THREAD_PREFIX + "singleton-" + name);
+        thread = new Thread(this::compete, StoreBackend.THREAD_PREFIX + "singleton-" + name);
         thread.setDaemon(true);
     }
 

@@ -34,6 +34,7 @@ final class StoreDirectory implements AutoCloseable {
     private final Path staging;
     private final Path data;
     private final AutoCloseable lock;
+    private final DiskSpace disk;
 
     StoreDirectory(StoreSettings settings) throws IOException {
         this.settings = settings;
@@ -52,7 +53,12 @@ final class StoreDirectory implements AutoCloseable {
                 }
             }
         }
+        disk = new DiskSpace(root);
         lock = new NioDisk(root).lock(LOCK);
+    }
+
+    DiskSpace disk() {
+        return disk;
     }
 
     Path data() {

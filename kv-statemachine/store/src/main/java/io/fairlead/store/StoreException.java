@@ -14,7 +14,7 @@ public final class StoreException extends RuntimeException {
         OVERLOADED,
         /** The request or its result exceeds a size limit. */
         TOO_LARGE,
-        /** The store has reached {@link FairleadStore.Builder#maxBytes}. Reads and removals still work. */
+        /** The store has reached {@link FairleadStore.Builder#maxBytes}, or its disk is full. Reads and removals still work. */
         NO_SPACE,
         /** The requested revision is no longer kept. */
         COMPACTED,
@@ -29,7 +29,11 @@ public final class StoreException extends RuntimeException {
         /** This member has left or was removed. */
         REMOVED,
         /** A file, a directory or the port cannot be used, or the data is corrupt. */
-        FAILED
+        FAILED,
+        /** The server has rejected the token, or it lacks a permission. */
+        DENIED,
+        /** The operation needs an embedded member, but the store is a client of servers. */
+        UNSUPPORTED
     }
 
     /** Why the operation has failed. */

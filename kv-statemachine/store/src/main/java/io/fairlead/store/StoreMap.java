@@ -2,8 +2,8 @@ package io.fairlead.store;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.local.KeyMap;
-import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.local.MapWrite;
 import io.fairlead.kv.local.RangeWatch;
 import io.fairlead.kv.proto.Event;
@@ -41,8 +41,8 @@ public final class StoreMap<V> {
     private final Codec<V> codec;
     private final @Nullable Lifetime lifetime;
 
-    StoreMap(LocalMember member, Calls calls, Supplier<Transaction> transactions, String name, Codec<V> codec) {
-        this.keys = new KeyMap(member, Names.prefix('m', name), MAX_KEY_BYTES, true);
+    StoreMap(StoreBackend member, Calls calls, Supplier<Transaction> transactions, String name, Codec<V> codec) {
+        this.keys = new KeyMap(member, member.layout.prefixOf(KeyLayout.Kind.MAP, name), MAX_KEY_BYTES, true);
         this.calls = calls;
         this.transactions = transactions;
         this.codec = Objects.requireNonNull(codec, "codec");
@@ -67,7 +67,8 @@ public final class StoreMap<V> {
     }
 
     /**
-     * {@return a view of this map that reads this member's copy} Its reads work without a leader, but may be out of
+     * {@return a view of this map that reads the copy of this member, or of the client's server}
+     * Its reads work without a leader, but may be out of
      * date. Conditional writes still check the current state.
      */
     public StoreMap<V> withLocalReads() {
@@ -298,6 +299,49 @@ public final class StoreMap<V> {
     }
 
     /**
+     * Removes all entries with a prefix, at one revision.
+     *
+     * @param prefix the start of the keys; empty for all
+     * @return the number of removed entries
+     */
+    public long removePrefix(String prefix) {
+        return new Operation<>(calls, keys.removeAll(keys.range(prefix)), true, count -> count).await();
+    }
+
+    /**
+     * {@return a future for the result of {@link #removePrefix}}
+     *
+     * @param prefix the start of the keys; empty for all
+     */
+    public CompletableFuture<Long> removePrefixAsync(String prefix) {
+        return new Operation<>(calls, keys.removeAll(keys.range(prefix)), true, count -> count).async();
+    }
+
+    /** {@return the number of entries} */
+    public long size() {
+        return size("");
+    }
+
+    /**
+     * Counts the entries with a prefix, without reading their values.
+     *
+     * @param prefix the start of the keys; empty for all
+     * @return their number
+     */
+    public long size(String prefix) {
+        return read(keys.count(keys.range(prefix)), count -> count).await();
+    }
+
+    /**
+     * {@return a future for the result of {@link #size(String)}}
+     *
+     * @param prefix the start of the keys; empty for all
+     */
+    public CompletableFuture<Long> sizeAsync(String prefix) {
+        return read(keys.count(keys.range(prefix)), count -> count).async();
+    }
+
+    /**
      * Reads all entries with a prefix into memory. This fails with {@code TOO_LARGE} if they exceed 1/6 of the maximum
      * heap size, counting 128 extra bytes for each. Use {@linkplain #list(String, int) pages} for more.
      *
@@ -340,8 +384,8 @@ public final class StoreMap<V> {
 
     /**
      * Delivers the current entries with a prefix, and then every change. This waits until the entries have been read,
-     * so a write that starts after it returns arrives as a change. Every snapshot has the size limit of
-     * {@link #list(String)}.
+     * so a write that starts after it returns arrives as a change. A snapshot above the size limit of
+     * {@link #list(String)} arrives in {@linkplain MapListener#onSnapshotPage pages}.
      *
      * @param prefix the start of the keys; empty for all
      * @param listener receives the entries and changes
@@ -387,7 +431,7 @@ public final class StoreMap<V> {
     private Operation<?, Watch> listAndWatch(String prefix, MapListener<V> listener) {
         KeyRange range = keys.range(prefix);
         Decoder decoder = new Decoder(listener);
-        return read(keys.list(range), scan -> new Watch(RangeWatch.from(keys.member(), range, scan, decoder)));
+        return read(keys.scan(range), scan -> new Watch(RangeWatch.from(keys.member(), range, scan, decoder)));
     }
 
     Operation<?, Page<V>> readPage(KeyRange range, long revision, int size) {
@@ -436,7 +480,16 @@ public final class StoreMap<V> {
 
         @Override
         public void onSnapshot(KeyMap.Scan snapshot) {
-            listener.onSnapshot(listing(snapshot));
+            if (snapshot.rest() == null) {
+                listener.onSnapshot(listing(snapshot));
+            } else {
+                listener.onSnapshotPage(listing(snapshot), true, false);
+            }
+        }
+
+        @Override
+        public void onSnapshotPage(KeyMap.Scan page) {
+            listener.onSnapshotPage(listing(page), false, page.rest() == null);
         }
 
         @Override

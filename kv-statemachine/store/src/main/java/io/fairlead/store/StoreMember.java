@@ -1,14 +1,18 @@
 package io.fairlead.store;
 
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.local.AbstractLocalMember;
+import io.fairlead.kv.local.KeyLayout;
+import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.mvcc.StoreClosedException;
+import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.remote.ReplicationState;
 import io.fairlead.kv.rocks.StorageException;
 import io.fairlead.kv.watch.WatchListener;
 import io.fairlead.kv.watch.WatchSpec;
@@ -20,6 +24,7 @@ import io.fairlead.raft.runtime.ThreadWorkers;
 import io.fairlead.raft.spi.Worker;
 import io.fairlead.store.StoreException.Reason;
 import java.io.IOException;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,13 +35,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The member behind a {@link FairleadStore}. <b>Threads:</b> any. Only {@link #open} and {@link #close} block. */
-final class StoreMember extends AbstractLocalMember {
-    static final String THREAD_PREFIX = "fairlead-store-";
+final class StoreMember extends StoreBackend implements LocalMember {
 
     private static final Logger LOG = LoggerFactory.getLogger(StoreMember.class);
 
     final StoreSettings settings;
-    final PendingRequests requests;
+    final PendingRequests<Replica> requests;
+    private final DiskSpace disk;
     final StoreMetrics metrics = new StoreMetrics();
 
     private final MemberLifecycle lifecycle;
@@ -44,13 +49,16 @@ final class StoreMember extends AbstractLocalMember {
     private final LongAccumulator revision = new LongAccumulator(Math::max, 0);
 
     private StoreMember(StoreSettings settings, StoreDirectory directory) {
-        super(THREAD_PREFIX);
+        super(KeyLayout.EMBEDDED);
+        disk = directory.disk();
         this.settings = settings;
         lifecycle = new MemberLifecycle(settings, directory, metrics, this::notifyRestarted, this::onFailed);
-        requests = new PendingRequests(worker(), settings.requestTimeout(), lifecycle::replica, lifecycle::problem);
+        requests = new PendingRequests<>(
+                worker(), settings.requestTimeout(), lifecycle::replica, Replica::isReady, lifecycle::problem);
     }
 
     static StoreMember open(StoreSettings settings) {
+        RocksDbCheck.load();
         try {
             StoreMember member = new StoreMember(settings, new StoreDirectory(settings));
             try {
@@ -95,13 +103,25 @@ final class StoreMember extends AbstractLocalMember {
     }
 
     @Override
-    public long maxListingBytes() {
-        return Runtime.getRuntime().maxMemory() / 6; // The decoded entries need as much again, or more.
+    CompletionStage<Boolean> whenUpgraded() {
+        return requests.submit(new ReplicaRequest<Boolean>(requests, false, 0) {
+            @Override
+            void attempt(Replica replica) {
+                if (replica.store.supports(Feature.STORE_CLIENTS)) {
+                    succeed(true);
+                } else {
+                    retry(new StoreException(
+                            Reason.REJECTED,
+                            "this operation needs feature level " + Feature.STORE_CLIENTS.level()
+                                    + ": upgrade and start all members"));
+                }
+            }
+        });
     }
 
     @Override
     public <T> CompletionStage<T> read(boolean linearizable, boolean scans, Function<KvStore, T> reader) {
-        return requests.submit(new PendingRequests.Request<T>(requests, false, 0) {
+        return requests.submit(new ReplicaRequest<T>(requests, false, 0) {
             @Override
             boolean canStart(Replica replica) {
                 return linearizable ? replica.isReady() : replica.hasData(revision.get());
@@ -150,7 +170,7 @@ final class StoreMember extends AbstractLocalMember {
 
     @Override
     public CompletionStage<Long> renew(long lease) {
-        return requests.submit(new PendingRequests.Request<Long>(requests, false, 0) {
+        return requests.submit(new ReplicaRequest<Long>(requests, false, 0) {
             @Override
             boolean isEssential() {
                 return true;
@@ -189,25 +209,54 @@ final class StoreMember extends AbstractLocalMember {
         return replica == null || replica.isFenced() ? new SilentStream() : replica.watches.open(listener);
     }
 
-    @Override
-    public RuntimeException toException(KvResult error) {
-        return Failures.of(error);
-    }
-
     @Nullable Replica replica() {
         return lifecycle.replica();
     }
 
-    boolean isReady() {
+    @Override
+    public boolean isReady() {
         Replica replica = replica();
         return replica != null && replica.isReady();
     }
 
+    @Override
     String problem() {
-        return lifecycle.problem();
+        if (peek(store -> store.hasAlarm(AlarmType.CORRUPT), false)) {
+            return "the members have different data, and no majority agrees: restore a backup";
+        }
+        String problem = lifecycle.problem();
+        if (!problem.isEmpty()) {
+            return problem;
+        }
+        if (peek(store -> store.hasAlarm(AlarmType.NOSPACE), false)) {
+            return "the store has reached maxBytes";
+        }
+        return disk.isNearlyFull() ? DiskSpace.NEARLY_FULL : "";
     }
 
-    /** Fails the pending operations, and releases the port and the directory. It does not wait for callbacks. */
+    @Override
+    String address() {
+        return settings.address();
+    }
+
+    @Override
+    ReplicationState replication() {
+        Replica replica = replica();
+        return replica == null ? ReplicationState.getDefaultInstance() : replica.replication();
+    }
+
+    @Override
+    void addMetrics(Map<String, Number> values) {
+        metrics.addTo(values);
+        values.put("store.compacted_revision", Math.max(0, peek(KvStore::compactedRevision, 0L)));
+        values.put("store.keys", peek(KvStore::keyCount, 0L));
+        values.put("store.bytes", peek(KvStore::dbSizeInUseBytes, 0L));
+        values.put("store.max_bytes", settings.maxBytes());
+        values.put("store.disk_free_bytes", disk.lastFreeBytes());
+        values.put("store.pending_operations", (long) requests.size());
+    }
+
+    @Override
     void close() {
         StoreException cause = new StoreException(Reason.CLOSED, "the store is closed");
         stop(cause);
@@ -216,12 +265,9 @@ final class StoreMember extends AbstractLocalMember {
         lifecycle.close();
     }
 
-    void endThreads(Set<Thread> exemptFromInterrupt) {
-        awaitThreads();
-        interruptThreads(exemptFromInterrupt);
-        if (!settings.address().isEmpty()) {
-            PeerTransport.awaitSharedThread();
-        }
+    @Override
+    boolean usesNetwork() {
+        return !settings.address().isEmpty();
     }
 
     /** The stream of a store that is not open. Its owner opens another one after the restart. */

@@ -32,7 +32,7 @@ record StoreSettings(
         @Nullable Tls tls,
         Duration requestTimeout,
         Duration electionTimeout,
-        Duration leaseTtl,
+
         Duration historyRetention,
         long maxBytes,
         @Nullable Path backup,
@@ -55,7 +55,8 @@ record StoreSettings(
         return hash.getValue() + 1;
     }
 
-    RaftConfig raftConfig() {
+    /** The log takes up to about twice {@code logBytes}. */
+    RaftConfig raftConfig(long logBytes) {
         return RaftConfig.builder()
                 .electionTimeout(electionTimeout)
                 .heartbeatInterval(electionTimeout.dividedBy(5))
@@ -69,7 +70,9 @@ record StoreSettings(
                 .maxUncommittedBytes(2 * MAX_PENDING_BYTES)
                 .maxInflightBytes(CACHE_BYTES)
                 .logCacheBytes(CACHE_BYTES)
-                .segmentBytes(16 << 20)
+                .snapshotEveryBytes(logBytes)
+                .retainedBytes(logBytes / 2)
+                .segmentBytes((int) Math.max(1 << 20, logBytes / 8))
                 .allowsJoining(allowsJoining)
                 .build();
     }

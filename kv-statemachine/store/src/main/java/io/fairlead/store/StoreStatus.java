@@ -7,7 +7,7 @@ import java.util.Optional;
  * What a member knows about itself and its store. It may be out of date during a partition.
  *
  * @param state whether the member serves operations
- * @param address this member's address; an empty string if it has none
+ * @param address this member's address; an empty string if it has none, and for a client
  * @param leader the address of the Raft leader. To elect a leader for your own work, use a lock
  * @param members the addresses of all members, running or not, in sorted order; empty while the member starts
  * @param revision the latest revision on this member

@@ -1,7 +1,7 @@
 package io.fairlead.store;
 
 import com.google.protobuf.ByteString;
-import io.fairlead.kv.local.LocalMember;
+import io.fairlead.kv.local.Backend;
 import io.fairlead.kv.local.MapWrite;
 import io.fairlead.kv.proto.Compare;
 import java.util.ArrayList;
@@ -10,12 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes several entries, in any maps of one store, if all conditions hold. Either all changes take effect at one
+ * Changes entries and counters of one store, if all conditions hold. Either all changes take effect at one
  * revision, or none does. The conditions see the state before the changes. Nothing is sent before {@link #commit}.
  *
  * <p>A transaction has at most 128 conditions, 128 changes and 3 MiB of keys and values, and changes each key at most
@@ -28,22 +30,30 @@ public final class Transaction {
     private static final int MAX_OPERATIONS = 128;
     private static final int MAX_BYTES = 3 << 20;
 
-    private final LocalMember member;
+    private final StoreBackend member;
     private final Calls calls;
     private final Supplier<CompletionStage<Long>> memberLease;
-    private final List<Compare> conditions = new ArrayList<>();
+    private final List<Consumer<MapWrite>> conditions = new ArrayList<>();
     private final Map<ByteString, Edit> edits = new LinkedHashMap<>();
     private boolean needsMemberLease;
+    private boolean needsUpgrade;
     private int bytes;
 
     /** A removal has no value, and a put that keeps the entry's lifetime has no lifetime. */
     private record Edit(
             ByteString key,
             @Nullable ByteString value,
-            @Nullable Lifetime lifetime) {
+            @Nullable Lifetime lifetime,
+            boolean adds) {
+        Edit(ByteString key, @Nullable ByteString value, @Nullable Lifetime lifetime) {
+            this(key, value, lifetime, false);
+        }
+
         void addTo(MapWrite write, long memberLease) {
             if (value == null) {
                 write.remove(key);
+            } else if (adds) {
+                write.add(key, value);
             } else if (lifetime == null) {
                 write.update(key, value);
             } else if (lifetime.seconds() > 0) {
@@ -54,7 +64,7 @@ public final class Transaction {
         }
     }
 
-    Transaction(LocalMember member, Calls calls, Supplier<CompletionStage<Long>> memberLease) {
+    Transaction(StoreBackend member, Calls calls, Supplier<CompletionStage<Long>> memberLease) {
         this.member = member;
         this.calls = calls;
         this.memberLease = memberLease;
@@ -140,6 +150,53 @@ public final class Transaction {
     }
 
     /**
+     * Requires that a counter has a value. One that is not stored has 0.
+     *
+     * @param counter the counter
+     * @param expected the value
+     * @return this transaction
+     */
+    public Transaction ifValue(Counter counter, long expected) {
+        require(MapWrite.hasValue(storedKey(counter), encode(expected)), MapWrite::requireCounter);
+        needsUpgrade = true;
+        return this;
+    }
+
+    /**
+     * Adds to a counter. If the sum overflows, {@link #commit} changes nothing and throws an {@link ArithmeticException}.
+     *
+     * @param counter the counter
+     * @param delta the number to add, which may be negative
+     * @return this transaction
+     */
+    public Transaction add(Counter counter, long delta) {
+        add(counter.name(), new Edit(storedKey(counter), encode(delta), null, true));
+        needsUpgrade = true;
+        return this;
+    }
+
+    /**
+     * Sets a counter.
+     *
+     * @param counter the counter
+     * @param value the new value
+     * @return this transaction
+     */
+    public Transaction set(Counter counter, long value) {
+        return add(counter.name(), new Edit(storedKey(counter), encode(value), Lifetime.PERMANENT));
+    }
+
+    /**
+     * Removes a counter, which is then 0.
+     *
+     * @param counter the counter
+     * @return this transaction
+     */
+    public Transaction remove(Counter counter) {
+        return add(counter.name(), new Edit(storedKey(counter), null, null));
+    }
+
+    /**
      * Applies the transaction. Each call is a new attempt, which checks the conditions again.
      *
      * @return whether the conditions held; if not, nothing has changed
@@ -156,11 +213,14 @@ public final class Transaction {
 
     <R> Operation<?, R> submit(Function<MapWrite.Outcome, R> finish) {
         MapWrite write = new MapWrite(member);
-        conditions.forEach(write::require);
+        conditions.forEach(condition -> condition.accept(write));
+        boolean awaitsUpgrade = needsUpgrade;
         List<Edit> submitted = List.copyOf(edits.values());
         Function<Long, CompletionStage<MapWrite.Outcome>> send = lease -> {
             submitted.forEach(edit -> edit.addTo(write, lease));
-            return write.commitWithEntryLeases();
+            return awaitsUpgrade
+                    ? member.whenUpgraded().thenCompose(upgraded -> write.commitWithEntryLeases())
+                    : write.commitWithEntryLeases();
         };
         return new Operation<>(
                 calls, needsMemberLease ? memberLease.get().thenCompose(send) : send.apply(0L), true, finish);
@@ -171,18 +231,31 @@ public final class Transaction {
         return map.keys().storedKey(key);
     }
 
-    private void requireOwn(LocalMember owner, String what) {
+    private ByteString storedKey(Counter counter) {
+        requireOwn(counter.stored().member(), "counter");
+        return counter.stored().prefix();
+    }
+
+    private static ByteString encode(long number) {
+        return ByteString.copyFrom(Codec.LONG.encode(number));
+    }
+
+    private void requireOwn(Backend owner, String what) {
         if (!owner.equals(member)) {
             throw new IllegalArgumentException("the " + what + " belongs to another store than the transaction");
         }
     }
 
     private Transaction require(Compare condition) {
+        return require(condition, MapWrite::require);
+    }
+
+    private Transaction require(Compare condition, BiConsumer<MapWrite, Compare> addTo) {
         reserve(
                 conditions.size(),
                 "conditions",
                 condition.getKey().size() + condition.getValue().size());
-        conditions.add(condition);
+        conditions.add(write -> addTo.accept(write, condition));
         return this;
     }
 

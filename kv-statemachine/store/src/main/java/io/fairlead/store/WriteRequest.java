@@ -11,12 +11,12 @@ import io.fairlead.store.StoreException.Reason;
 import java.util.concurrent.atomic.LongAccumulator;
 
 /** A command on its way through the quota and the log. <b>Threads:</b> any. */
-final class WriteRequest extends PendingRequests.Request<KvResult> implements RaftGroup.ProposalCallback<KvResult> {
+final class WriteRequest extends ReplicaRequest<KvResult> implements RaftGroup.ProposalCallback<KvResult> {
     private final KvCommand.Kind kind;
     private final MessageLite message;
     private final LongAccumulator revision;
 
-    WriteRequest(PendingRequests owner, KvCommand.Kind kind, MessageLite message, LongAccumulator revision) {
+    WriteRequest(PendingRequests<Replica> owner, KvCommand.Kind kind, MessageLite message, LongAccumulator revision) {
         super(owner, true, message.getSerializedSize());
         this.kind = kind;
         this.message = message;
@@ -38,12 +38,15 @@ final class WriteRequest extends PendingRequests.Request<KvResult> implements Ra
         var unused = quota.awaitSpace(message).whenComplete((outcome, failure) -> {
             if (outcome == Quota.Outcome.ADMITTED) {
                 propose(replica);
+            } else if (outcome == Quota.Outcome.FULL && quota.isGrowthLimited()) {
+                // No alarm, because the disks of the other members may have space.
+                fail(new StoreException(Reason.NO_SPACE, DiskSpace.NEARLY_FULL));
             } else if (outcome == Quota.Outcome.FULL) {
                 // The command was not proposed, whatever becomes of the alarm.
                 var unusedAlarm = quota.raiseAlarmAndReject(message)
                         .whenComplete((result, alarmFailure) -> succeed(KvResult.failed(KvError.NO_SPACE)));
             } else {
-                fail(new StoreException(Reason.OVERLOADED, "the store has reached maxBytes and is discarding history"));
+                fail(new StoreException(Reason.OVERLOADED, "the store is out of space and is discarding history"));
             }
         });
     }

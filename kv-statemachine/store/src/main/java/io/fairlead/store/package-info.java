@@ -1,5 +1,5 @@
 /**
- * A replicated key-value store that runs inside an application. Start with {@code FairleadStore}.
+ * A replicated key-value store inside an application, or on servers that it connects to. Start with {@code FairleadStore}.
  *
  * <p><b>Threads:</b> all types are thread-safe unless they say otherwise.
  */

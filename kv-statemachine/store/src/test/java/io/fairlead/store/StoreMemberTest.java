@@ -14,17 +14,16 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
-import io.fairlead.kv.local.LocalMember;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.store.StoreException.Reason;
 import java.io.IOException;
-import java.lang.reflect.Proxy;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -205,17 +204,11 @@ class StoreMemberTest {
     }
 
     @Test
-    void listings_and_snapshots_have_a_size_limit() throws InterruptedException {
+    void large_listing_is_refused_and_large_snapshot_arrives_in_pages() throws InterruptedException {
         try (FairleadStore store =
                 FairleadStore.builder(root).requestTimeout(HANG_GUARD).open()) {
-            LocalMember limited = (LocalMember) Proxy.newProxyInstance(
-                    getClass().getClassLoader(),
-                    new Class<?>[] {LocalMember.class},
-                    (proxy, method, arguments) -> method.getName().equals("maxListingBytes")
-                            ? 1_000L
-                            : method.invoke(store.member(), arguments));
-            StoreMap<String> map =
-                    new StoreMap<>(limited, new Calls(Runnable::run), store::transaction, "m", Codec.STRING);
+            store.member().listingLimit = 1_000;
+            StoreMap<String> map = store.map("m", Codec.STRING);
             QueueListener<String> listener = new QueueListener<>();
             map.watch("", listener);
             store.map("m", Codec.STRING).put("k", "v".repeat(1_000));
@@ -223,10 +216,14 @@ class StoreMemberTest {
             assertThat(listener.next()).isInstanceOf(Change.class);
 
             assertThat(failureOf(() -> map.list("")).reason()).isEqualTo(Reason.TOO_LARGE);
-            assertThat(failureOf(() -> map.watch("", listener))).hasMessageContaining("in pages");
             assertThat(map.list("", 1).entries()).hasSize(1);
+            Change<String> second = new Change<>("l", Optional.of(""), map.put("l", ""));
+            assertThat(listener.next()).isEqualTo(second);
             store.member().notifyRestarted(true);
-            assertThat(((StoreException) listener.next()).reason()).isEqualTo(Reason.TOO_LARGE);
+            assertThat(((Listing<?>) listener.next()).entries()).hasSize(1);
+            assertThat(listener.next()).isEqualTo(second);
+            long revision = map.put("m", "");
+            assertThat(listener.next()).isEqualTo(new Change<>("m", Optional.of(""), revision));
         }
     }
 
@@ -234,7 +231,7 @@ class StoreMemberTest {
     void locks_and_singletons_resume_after_a_suspension() {
         try (FairleadStore store =
                 FairleadStore.builder(root).requestTimeout(HANG_GUARD).open()) {
-            Locks locks = new Locks(store.member(), new Calls(Runnable::run), Duration.ofHours(1));
+            Locks locks = new Locks(store.member(), new Calls(Runnable::run), Duration.ofHours(1), "test");
             FencedLock held = locks.lock("l");
             try (SingletonTask task = locks.runSingleton("s", lock -> new CountDownLatch(1).await())) {
                 await(task::isRunning);

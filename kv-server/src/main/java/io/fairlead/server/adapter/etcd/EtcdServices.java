@@ -10,7 +10,10 @@ public final class EtcdServices {
 
     /** Whether a method is one of etcd's that a caller without a token cannot use with a large request. */
     public static boolean needsToken(String method) {
-        return (method.startsWith("etcdserverpb.") || method.startsWith("v3")) && !method.endsWith("/Authenticate");
+        return (method.startsWith("etcdserverpb.")
+                        || method.startsWith("v3")
+                        || method.startsWith(StoreService.SERVICE))
+                && !method.endsWith("/Authenticate");
     }
 
     /**
@@ -34,6 +37,7 @@ public final class EtcdServices {
         new ClusterService(replica, responder).addTo(rpcs);
         new MaintenanceService(replica, responder).addTo(rpcs);
         new SnapshotService(replica).addTo(rpcs);
+        new StoreService(replica, new StoreWrites(replica, leases, limits.maxTxnOps())).addTo(rpcs);
         new AuthService(replica, responder, authenticator).addTo(rpcs);
     }
 

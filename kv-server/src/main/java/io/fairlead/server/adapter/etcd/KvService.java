@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** etcd's KV service. Validates requests and classifies reads as short or long. */
@@ -154,16 +155,16 @@ record KvService(Replica replica, EtcdResponder responder, StreamedResponses str
     }
 
     private void txn(Caller caller, TxnRequest request, Reply reply) {
-        // The transport accounts for the serialized size, which is close enough unless most entries are nearly empty.
+        responder.sendResult(chargingEntries(replica, request, () -> execute(caller, request)), reply);
+    }
+
+    /** The transport accounts for the serialized size, which is close enough unless most entries are nearly empty. */
+    static CompletionStage<KvResult> chargingEntries(
+            Replica replica, TxnRequest request, Supplier<CompletionStage<KvResult>> execute) {
         long excessBytes = PARSED_ENTRY_BYTES * countEntries(request) - 4L * request.getSerializedSize();
-        responder.sendResult(
-                excessBytes <= 16 * PARSED_ENTRY_BYTES
-                        ? execute(caller, request)
-                        : MemoryCharge.during(
-                                replica.memory().open(MemoryBudget.Use.REQUESTS),
-                                excessBytes,
-                                () -> execute(caller, request)),
-                reply);
+        return excessBytes <= 16 * PARSED_ENTRY_BYTES
+                ? execute.get()
+                : MemoryCharge.during(replica.memory().open(MemoryBudget.Use.REQUESTS), excessBytes, execute);
     }
 
     private static long countEntries(TxnRequest request) {

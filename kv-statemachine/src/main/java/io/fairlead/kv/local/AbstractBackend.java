@@ -12,12 +12,12 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads and listeners of a local member. Threads start on first use. After a {@link #stop}, timers are dropped, but
+ * The threads and listeners of a backend. Threads start on first use. After a {@link #stop}, timers are dropped, but
  * tasks and callbacks still run, so that no future stays incomplete.
  *
  * <p><b>Threads:</b> any.
  */
-public abstract class AbstractLocalMember implements LocalMember {
+public abstract class AbstractBackend implements Backend {
     private static final Duration CALLBACK_GRACE = Duration.ofSeconds(1);
     private static final Clock CLOCK = new Clock() {
         @Override
@@ -38,7 +38,7 @@ public abstract class AbstractLocalMember implements LocalMember {
     private final Set<Listener> listeners = new LinkedHashSet<>();
     private volatile @Nullable RuntimeException stopCause;
 
-    protected AbstractLocalMember(String threadPrefix) {
+    protected AbstractBackend(String threadPrefix) {
         threads = new MemberThreads(threadPrefix);
         worker = new MemberWorker(threads.factory("local"));
         callbacks = new CallbackExecutor(threads);
