@@ -78,6 +78,8 @@ public final class KvDatabase {
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
+                // Otherwise each file that is being written takes 35 MiB, which can fill a small volume.
+                .setAllowFAllocate(false)
                 .setMaxBackgroundJobs(2)
                 .setMaxOpenFiles(512)
                 .setKeepLogFileNum(4)

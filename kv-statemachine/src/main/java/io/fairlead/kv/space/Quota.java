@@ -80,6 +80,7 @@ public final class Quota implements AutoCloseable {
     private volatile long limit;
     private volatile LongSupplier allowedGrowth = () -> UNLIMITED;
     private Worker.@Nullable Timer nextCheck;
+    private boolean isReclaiming;
 
     /** Creates a quota that never compacts history, like etcd's. */
     public Quota(RaftGroup<KvResult> group, KvStore store, Workers workers, long bytes) {
@@ -261,10 +262,9 @@ public final class Quota implements AutoCloseable {
         try {
             long usedBytes = store.dbSizeInUseBytes();
             used.set(usedBytes);
-            // Rewriting files takes space for a while, and writes must not outrun it, so the limit stays until it is
-            // done.
             if (compaction != null && !compaction.isWorking()) {
-                limit = Math.min(configuredLimit, usedBytes + allowedGrowth.getAsLong());
+                // A limit that rose with each step would let fast writers outrun the compaction.
+                limit = Math.min(isReclaiming ? limit : configuredLimit, usedBytes + allowedGrowth.getAsLong());
                 compaction.setQuota(limit);
             }
             checkAtBytes = usedBytes + limit / CHECKS_PER_QUOTA;
@@ -307,6 +307,12 @@ public final class Quota implements AutoCloseable {
         }
         long missingBelowReserve = reserve.admitWaiters(store::dbSizeInUseBytes);
         Progress progress = compaction.startNextStepIfDue(usedBytes, missing > 0 ? missing : missingBelowReserve);
+        if (progress == Progress.IDLE && isReclaiming) {
+            isReclaiming = false;
+            requestUsageCheck(); // The limit may rise now, so nothing is rejected yet.
+            return;
+        }
+        isReclaiming |= progress == Progress.WORKING && isGrowthLimited();
         if (progress == Progress.IDLE && missingBelowReserve > 0) {
             reserve.rejectWaiters(Outcome.FULL);
         }

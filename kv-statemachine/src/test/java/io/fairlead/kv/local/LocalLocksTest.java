@@ -112,7 +112,10 @@ class LocalLocksTest {
         var timed = tryLock(mode, a, "job", Duration.ofSeconds(2));
         var untimed = lock(mode, a);
         advance(2_010);
-        assertThat(timed).isCompletedWithValue(Optional.empty());
+        assertThat(timed)
+                .failsWithin(Duration.ZERO)
+                .withThrowableThat()
+                .withMessageContaining("whether the lock is free");
         advance(9_000);
         assertThat(untimed).isCompletedExceptionally();
     }

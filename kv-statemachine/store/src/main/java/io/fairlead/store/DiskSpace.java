@@ -17,10 +17,10 @@ final class DiskSpace {
     private static final long WRITE_BUFFER_BYTES = 16 << 20;
 
     /**
-     * History is compacted at 80% of what the store may have beyond its live data. With this divisor, that is a third of
+     * History is compacted at 80% of what the store may have beyond its live data. With this divisor, that is a fifth of
      * the space that live data leaves, and RocksDB has the rest to rewrite its files.
      */
-    private static final int SPACE_PER_GROWTH_BYTE = 8;
+    private static final int SPACE_PER_GROWTH_BYTE = 16;
 
     private final Path directory;
     private volatile long logBytes = MIN_LOG_BYTES;
@@ -51,8 +51,9 @@ final class DiskSpace {
         return freeBytes;
     }
 
-    boolean isNearlyFull() {
-        return freeBytes < 2 * reservedBytes();
+    /** Returns whether writes are about to be refused, or RocksDB may lack the space to rewrite the store. */
+    boolean isNearlyFull(long storeBytes) {
+        return freeBytes < 2 * reservedBytes() + storeBytes;
     }
 
     /** Returns whether there is enough space to try a start. */

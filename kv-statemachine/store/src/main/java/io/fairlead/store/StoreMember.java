@@ -231,7 +231,7 @@ final class StoreMember extends StoreBackend implements LocalMember {
         if (peek(store -> store.hasAlarm(AlarmType.NOSPACE), false)) {
             return "the store has reached maxBytes";
         }
-        return disk.isNearlyFull() ? DiskSpace.NEARLY_FULL : "";
+        return disk.isNearlyFull(peek(KvStore::dbSizeInUseBytes, 0L)) ? DiskSpace.NEARLY_FULL : "";
     }
 
     @Override

@@ -53,10 +53,13 @@ class StoreDiskTest {
     void history_yields_to_the_free_space() {
         try (FairleadStore store = open()) {
             StoreMap<byte[]> map = store.map("m", Codec.BYTES);
+            Replica run = store.member().replica();
             for (int i = 0; i < 5_000; i++) {
                 map.put("k" + i % 10, value);
-                assertThat(volume.toFile().getUsableSpace()).isPositive();
             }
+            assertThat(store.member().replica())
+                    .as("the member has not restarted")
+                    .isSameAs(run);
             assertThat(store.metrics().get("store.compacted_revision").longValue())
                     .isPositive();
         }

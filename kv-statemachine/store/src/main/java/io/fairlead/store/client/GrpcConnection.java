@@ -64,6 +64,7 @@ final class GrpcConnection extends Http2EventAdapter {
 
     private int unaryCalls;
     private boolean isFlushScheduled;
+    private boolean isClosed;
 
     /** {@code onLost} is told why the connection takes no more calls, unless that is a {@link #retire}. */
     GrpcConnection(Endpoint endpoint, Supplier<String> token, BiConsumer<GrpcConnection, String> onLost) {
@@ -164,6 +165,8 @@ final class GrpcConnection extends Http2EventAdapter {
     void close(String reason) {
         lose(reason);
         failIf((id, call) -> true, CallStatus.UNAVAILABLE, reason);
+        isClosed = true;
+        closeIfIdle();
     }
 
     private void lose(String reason) {
@@ -175,7 +178,8 @@ final class GrpcConnection extends Http2EventAdapter {
 
     private void closeIfIdle() {
         Channel open = channel;
-        if (retirement != null && started.isEmpty() && open != null) {
+        // The server would log a handshake that is broken off.
+        if (retirement != null && started.isEmpty() && open != null && (wasEstablished() || isClosed)) {
             // Later, because the HTTP/2 decoder may be on the stack.
             open.eventLoop().execute(() -> {
                 Future<?> unused = open.close();
@@ -271,6 +275,7 @@ final class GrpcConnection extends Http2EventAdapter {
         }
         context = ctx;
         flushSoon();
+        closeIfIdle();
     }
 
     @Override
