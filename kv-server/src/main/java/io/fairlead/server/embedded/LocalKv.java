@@ -84,7 +84,7 @@ public final class LocalKv {
      *
      * @param time the TTL of the lock's lease
      * @param timeout how long to wait; zero acquires the lock only if it is free
-     * @return the lock, or empty after the timeout
+     * @return the lock, or empty if it was busy until the timeout. The stage fails if no majority has responded
      */
     public CompletionStage<Optional<KvLock>> tryLock(String name, Duration time, Duration timeout) {
         return acquire(name, time, timeout, lock -> lock);

@@ -1,8 +1,15 @@
 package io.fairlead.server.adapter;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
+import io.fairlead.kv.proto.AddRequest;
+import io.fairlead.kv.remote.StoreProbe;
+import io.fairlead.kv.remote.StoreRead;
+import io.fairlead.kv.remote.StoreRenewal;
+import io.fairlead.kv.remote.StoreResult;
+import io.fairlead.kv.remote.StoreWrite;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
@@ -11,6 +18,8 @@ import io.fairlead.server.adapter.nacos.proto.Payload;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.rpc.Rpc;
 import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,6 +45,35 @@ class DeniedRpcsTest {
             "ConfigRemove",
             "ConfigBatchListen");
 
+    /** These methods reject an empty request as invalid. */
+    private static final Map<String, Message> STORE_REQUESTS = Map.of(
+            "fairlead.store.Store/Probe",
+                    StoreProbe.newBuilder().setKeyPrefix("x").build(),
+            "fairlead.store.Store/Read",
+                    StoreRead.newBuilder().setKey(TestMember.utf8("x")).build(),
+            "fairlead.store.Store/Renew", StoreRenewal.newBuilder().setLease(7).build(),
+            "fairlead.store.Store/Write",
+                    StoreWrite.newBuilder()
+                            .setAdd(AddRequest.newBuilder().setKey(TestMember.utf8("x")))
+                            .build());
+
+    @Test
+    void store_update_cannot_change_system_keys_or_grant_unused_leases() throws Exception {
+        try (EmbeddedKv kv = EmbeddedKv.start();
+                GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getAuthority())) {
+            StoreWrite.Builder system =
+                    StoreWrite.newBuilder().setAdd(AddRequest.newBuilder().setKey(TestMember.utf8("@sys/x")));
+            StoreWrite.Builder grant = StoreWrite.newBuilder();
+            grant.getUpdateBuilder().addGrantsBuilder().setID(-1).setTTL(60);
+            StoreWrite.Builder addition = StoreWrite.newBuilder();
+            addition.getUpdateBuilder().addAdditions(0);
+            Map.of("outside @sys/", system, "a put", grant, "malformed", addition)
+                    .forEach((message, write) -> assertThatThrownBy(() -> calls.call(
+                                    "fairlead.store.Store/Write", write.build(), StoreResult.getDefaultInstance()))
+                            .hasMessageContaining(message));
+        }
+    }
+
     private static Payload buildNacosPayload(String type) {
         Payload.Builder payload = Payload.newBuilder();
         payload.getMetadataBuilder().setType(type + "Request");
@@ -55,6 +93,8 @@ class DeniedRpcsTest {
                         .start();
                 GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getAuthority())) {
             HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
+            http.send("POST", "/v3/lease/grant", "{\"ID\":7,\"TTL\":600}");
+            http.send("POST", "/v3/kv/put", "{\"key\":\"eA==\",\"lease\":7}");
             AdapterSupport.enableAuthentication(http);
             GrpcTestClient user = callerKind.equals("anonymous")
                     ? calls
@@ -72,7 +112,7 @@ class DeniedRpcsTest {
                                         + NACOS_STREAM)) {
                     try (TestMember.Stream<Message, Message> stream =
                             user.openBidiStream(rpc.name(), rpc.request(), rpc.response())) {
-                        stream.send(rpc.request());
+                        stream.send(STORE_REQUESTS.getOrDefault(rpc.name(), rpc.request()));
                         assertThat(stream.awaitFirstResponseOrStatus().toString())
                                 .as(rpc.name())
                                 .contains(rejection);
