@@ -24,6 +24,15 @@ final class Snippets {
         return store;
     }
 
+    static FairleadStore connect(String token) {
+        FairleadStore store = FairleadStore.connect("https://a:2379,https://b:2379,https://c:2379")
+                .tls(Path.of("ca.crt"))
+                .token(token)
+                .keyPrefix("orders/")
+                .open();
+        return store;
+    }
+
     static boolean move(FairleadStore store, StoreMap<String> open, StoreMap<String> shipped) {
         Entry<String> order = open.getEntry("order-17").orElseThrow();
         boolean moved = store.transaction()
