@@ -109,17 +109,11 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
     }
 
     /**
-     * The state of an instance that has just become silent, until the leader has reviewed its service. It errs toward
-     * offering, because other members may be marking the service's other instances at the same time.
+     * The state of an instance that has just become silent, until the leader has reviewed its service. It stays offered,
+     * because the service's other instances may be marked at the same time, and each would count the others as live.
      */
-    SilentState firstState(@Nullable Service service) {
-        if (!rules.selfPreservation() || protectionPercent == 0 || service == null) {
-            return SilentState.NONE;
-        }
-        ServiceHealth health = service.health();
-        return 100L * (health.live() - 1) <= (long) protectionPercent * (health.available() + health.withheld())
-                ? SilentState.OFFERED
-                : SilentState.WITHHELD;
+    SilentState firstState() {
+        return rules.selfPreservation() && protectionPercent > 0 ? SilentState.OFFERED : SilentState.NONE;
     }
 
     /**

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.kv.KeyRange;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
@@ -253,6 +254,36 @@ class ServiceZnodesTest {
                 .hasSize(3)
                 .allMatch(one -> one.path("available").asBoolean()
                         && one.path("ttlSeconds").asInt() == 0));
+    }
+
+    @Test
+    @Tag("extended")
+    void instances_that_expire_at_once_are_not_withheld_for_each_other() throws Exception {
+        String parent = createParent("/services/together");
+        ZooKeeper provider = connect(SHORT_SESSION_MILLIS, ownerEvents);
+        for (int i = 0; i < 12; i++) {
+            register(provider, parent + "/" + i, curatorData(listeningPort()));
+        }
+        awaitInstances("together", 12);
+
+        provider.getTestable().injectSessionExpiration();
+
+        eventually(() -> assertThat(instances("together").findValues("silent")).hasSize(12));
+        List<String> firstStates = new ArrayList<>();
+        member.server()
+                .localMember()
+                .read(
+                        true,
+                        true,
+                        store -> store.changes(KeyRange.all(), 1, false, event -> {
+                            String value = event.getKv().getValue().toStringUtf8();
+                            if (value.contains("\"together\"") && value.contains("ZooKeeper session expired")) {
+                                firstStates.add(value);
+                            }
+                        }))
+                .toCompletableFuture()
+                .join();
+        assertThat(firstStates).hasSize(12).allMatch(value -> value.contains("OFFERED"));
     }
 
     @Test
