@@ -60,7 +60,9 @@ class StoreDiskTest {
             assertThat(store.member().replica())
                     .as("the member has not restarted")
                     .isSameAs(run);
-            assertThat(store.metrics().get("store.compacted_revision").longValue())
+            assertThat(store.metrics()
+                            .getOrDefault("store.compacted_revision", 0)
+                            .longValue())
                     .isPositive();
         }
     }
@@ -118,7 +120,10 @@ class StoreDiskTest {
             Files.delete(filler);
 
             await(() -> store.status().problem().isEmpty()
-                    && store.metrics().get("store.pending_operations").longValue() == 0);
+                    && store.metrics()
+                                    .getOrDefault("store.pending_operations", 1)
+                                    .longValue()
+                            == 0);
             long revision = map.put("after", "2");
             assertThat(listener.next()).isEqualTo(new Change<>("after", Optional.of("2"), revision));
             assertThat(map.get("before")).contains("1");
