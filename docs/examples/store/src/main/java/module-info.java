@@ -1,3 +1,4 @@
 module com.example.store {
     requires io.fairlead.store;
+    requires jdk.httpserver;
 }

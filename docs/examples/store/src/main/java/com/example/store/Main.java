@@ -1,6 +1,7 @@
 package com.example.store;
 
 import io.fairlead.store.Change;
+import io.fairlead.store.ClientBuilder;
 import io.fairlead.store.Codec;
 import io.fairlead.store.FairleadStore;
 import io.fairlead.store.FencedLock;
@@ -8,12 +9,13 @@ import io.fairlead.store.Listing;
 import io.fairlead.store.MapListener;
 import io.fairlead.store.StoreException;
 import io.fairlead.store.StoreMap;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Scanner;
 
-/** One member, which reads commands from its input. Arguments: its directory, its address, and the peers. */
+/** One instance, which reads commands from its input. It embeds a member, or connects to servers. */
 public final class Main {
     private final FairleadStore store;
     private final StoreMap<String> owners;
@@ -24,21 +26,46 @@ public final class Main {
         this.owners = store.map("owners", Codec.STRING);
     }
 
-    public static void main(String[] arguments) {
-        if (arguments.length != 3) {
-            System.err.println("usage: DIRECTORY HOST:PORT HOST:PORT,HOST:PORT,...");
+    public static void main(String[] arguments) throws IOException {
+        if (arguments.length != 2 && arguments.length != 3) {
+            System.err.println("embedded:  DIRECTORY HOST:PORT HOST:PORT,HOST:PORT,...");
+            System.err.println("connected: URL,URL,... NAME");
             System.exit(2);
         }
-        try (FairleadStore store = FairleadStore.builder(Path.of(arguments[0]))
-                .address(arguments[1])
-                .peers(arguments[2].split(","))
+        String name = arguments[1];
+        try (FairleadStore store =
+                        arguments.length == 3 ? embed(arguments[0], name, arguments[2]) : connect(arguments[0], name);
+                Probes probes = new Probes(store, variable("PROBE_ADDRESS"))) {
+            // On SIGTERM, the locks pass on at once.
+            Runtime.getRuntime().addShutdownHook(new Thread(store::close));
+            System.out.println("waiting for a majority");
+            store.awaitReady(Duration.ofMinutes(10));
+            new Main(store).run(name);
+        }
+    }
+
+    private static FairleadStore embed(String directory, String address, String peers) {
+        return FairleadStore.builder(Path.of(directory))
+                .address(address)
+                .listenAddress(variable("LISTEN_ADDRESS").orElse(address))
+                .peers(peers)
                 .leaseTtl(Duration.ofSeconds(5))
                 .requestTimeout(Duration.ofSeconds(30))
-                .open()) {
-            System.out.println("waiting for the other members");
-            store.awaitReady(Duration.ofMinutes(10));
-            new Main(store).run(arguments[1]);
-        }
+                .open();
+    }
+
+    private static FairleadStore connect(String endpoints, String name) {
+        ClientBuilder builder = FairleadStore.connect(endpoints)
+                .instanceName(name)
+                .leaseTtl(Duration.ofSeconds(5))
+                .requestTimeout(Duration.ofSeconds(30));
+        variable("STORE_TOKEN").ifPresent(builder::token);
+        variable("STORE_CA_FILE").map(Path::of).ifPresent(builder::tls);
+        return builder.open();
+    }
+
+    private static Optional<String> variable(String name) {
+        return Optional.ofNullable(System.getenv(name));
     }
 
     private void run(String address) {

@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -66,8 +71,23 @@ class MainTest {
         assertEquals("ann", restarted.type("get order-17"));
         assertEquals("4", restarted.type("count invoices"));
 
+        String probes = restarted.take("probes: ");
+        Matcher paths = Pattern.compile("httpGet: \\{ path: (/\\w+)").matcher(Files.readString(Path.of("kubernetes.yaml")));
+        List<Integer> statuses = new ArrayList<>();
+        while (paths.find()) {
+            statuses.add(status(probes + paths.group(1)));
+        }
+        assertEquals(3, statuses.size());
+        // An election can make a member unready at any time.
+        assertTrue(List.of(200, 503).containsAll(statuses), statuses.toString());
+        assertEquals(200, status(probes + "/live"));
+
         restarted.process.getOutputStream().close();
         assertEquals(0, restarted.process.waitFor());
+    }
+
+    private static int status(String url) throws IOException {
+        return ((HttpURLConnection) URI.create(url).toURL().openConnection()).getResponseCode();
     }
 
     private static List<String> launchOptions(int index) {
@@ -125,9 +145,12 @@ class MainTest {
                     directory.resolve("member-" + index).toString(),
                     addresses.get(index),
                     String.join(",", addresses)));
-            process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.INHERIT)
-                    .start();
+            ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+            // Only the restarted member, because an earlier one could take a port that is meant for a peer.
+            if (processes.size() == addresses.size()) {
+                builder.environment().put("PROBE_ADDRESS", "127.0.0.1:0");
+            }
+            process = builder.start();
             processes.add(process);
         }
 
