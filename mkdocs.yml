@@ -125,6 +125,7 @@ nav:
       - Web console: operations/console.md
   - Raft library:
       - In-process store: library/store.md
+      - Store with Spring Boot: library/store-spring.md
       - Tutorial: library/tutorial.md
       - State machine contract: library/state-machine.md
       - Writes, retries and exactly-once: library/writes.md

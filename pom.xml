@@ -31,6 +31,7 @@
     <module>kv-server/spring-boot-starter</module>
     <module>kv-server/client</module>
     <module>kv-server/spring-cloud-starter</module>
+    <module>kv-statemachine/store-spring-boot-starter</module>
     <module>jmh-benchmarks</module>
     <module>chaos-tests</module>
     <module>docs/api-check</module>
@@ -48,7 +49,8 @@
     <excludedGroups>extended</excludedGroups>                   <!-- the profile of that name runs them -->
     <api.except/>
     <api.exposed/>
-    <api.notIn61e5d5b5>${japicmp.skip}</api.notIn61e5d5b5>      <!-- whether the third release did not have the module -->
+    <api.notIn7ed1d275>${japicmp.skip}</api.notIn7ed1d275>      <!-- whether the fourth release did not have the module -->
+    <api.notIn61e5d5b5>${api.notIn7ed1d275}</api.notIn61e5d5b5> <!-- whether the third release did not have the module -->
     <api.notIn4c4a150>${api.notIn61e5d5b5}</api.notIn4c4a150>   <!-- whether the second release did not have the module -->
     <api.isNew>${api.notIn4c4a150}</api.isNew>                  <!-- whether the first release did not have the module -->
     <japicmp.skip>false</japicmp.skip>
@@ -493,6 +495,7 @@
                 <phase>package</phase>
                 <goals><goal>cmp</goal></goals>
                 <configuration>
+                  <skip>${api.notIn7ed1d275}</skip>
                   <oldVersion><file><path>${releases}-7ed1d275/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
                   <parameter><includes>${api}${api.exposed}</includes></parameter>
                 </configuration>

@@ -24,6 +24,7 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-core</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>raft-transport-netty</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store</artifactId></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store-spring-boot-starter</artifactId></dependency>
     <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-spring-boot-starter</artifactId></dependency>
     <dependency>
       <groupId>io.fairlead</groupId><artifactId>fairlead-spring-cloud-starter</artifactId>
@@ -85,6 +86,14 @@
                 <configuration>
                   <projectsDirectory>${maven.multiModuleProjectDirectory}/kv-server/spring-cloud-starter/src/it</projectsDirectory>
                   <cloneProjectsTo>${project.build.directory}/spring-cloud-starter</cloneProjectsTo>
+                </configuration>
+              </execution>
+              <execution>
+                <id>store-spring-boot-starter</id>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <projectsDirectory>${maven.multiModuleProjectDirectory}/kv-statemachine/store-spring-boot-starter/src/it</projectsDirectory>
+                  <cloneProjectsTo>${project.build.directory}/store-spring-boot-starter</cloneProjectsTo>
                 </configuration>
               </execution>
             </executions>

@@ -48,6 +48,7 @@
       <dependency><groupId>io.fairlead</groupId><artifactId>raft-micrometer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>kv-statemachine</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-store-spring-boot-starter</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-embedded</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-rocksdb</artifactId><version>${project.version}</version><classifier>linux-x86_64</classifier></dependency>
