@@ -84,7 +84,7 @@ public final class Main {
         store.runSingleton("scheduler", lock -> {
             store.transaction().ifHeld(lock).put(owners, "scheduler", address).commit();
             while (lock.isHeld()) {
-                store.counter("ticks").incrementAndGet();
+                store.transaction().ifHeld(lock).add(store.counter("ticks"), 1).commit();
                 Thread.sleep(1000);
             }
         });
