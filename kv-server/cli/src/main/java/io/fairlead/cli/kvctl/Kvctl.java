@@ -42,6 +42,7 @@ import io.fairlead.cli.kvctl.command.RollbackCommand;
 import io.fairlead.cli.kvctl.command.ServiceCommands;
 import io.fairlead.cli.kvctl.command.SnapshotCommands;
 import io.fairlead.cli.kvctl.command.SsoCommands;
+import io.fairlead.cli.kvctl.command.StoreCommands;
 import io.fairlead.cli.kvctl.command.TokenCommands;
 import io.fairlead.cli.kvctl.command.TopCommand;
 import io.fairlead.cli.kvctl.command.TxnCommand;
@@ -114,6 +115,7 @@ public final class Kvctl {
             "config",
             "namespace",
             "quota",
+            "store",
             "zookeeper",
             "downgrade",
             "login",
@@ -205,6 +207,7 @@ public final class Kvctl {
                         .addSubcommand("canary", new CanaryCommands(session));
             case "namespace" -> new NamespaceCommands(session);
             case "quota" -> new QuotaCommands(session);
+            case "store" -> new StoreCommands(session);
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
