@@ -54,6 +54,7 @@ import picocli.CommandLine.TypeConversionException;
 final class RunCommand implements Callable<Integer> {
     private static final int EXIT_FAILED = 1;
     static final int EXIT_UNDECIDED = 3;
+    private static final int APPLICATIONS = 3;
 
     @Spec
     @SuppressWarnings("NullAway.Init")
@@ -64,7 +65,7 @@ final class RunCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description = "Comma-separated client workloads, which run at the same time (default: register;"
-                    + " for --target store, all store-* workloads)."
+                    + " for a store, all store-* workloads)."
                     + " Values: ${COMPLETION-CANDIDATES}.")
     private List<Workloads> workloads = List.of();
 
@@ -85,7 +86,7 @@ final class RunCommand implements Callable<Integer> {
             names = "--nemesis",
             paramLabel = "NAME",
             split = ",",
-            description = "Comma-separated faults to inject (default: all short ones; for --target store,"
+            description = "Comma-separated faults to inject (default: all short ones; for a store,"
                     + " kills, pauses and partitions). Values: ${COMPLETION-CANDIDATES}.")
     private List<Nemeses> nemeses = List.of();
 
@@ -149,11 +150,12 @@ final class RunCommand implements Callable<Integer> {
     private enum Target {
         FAIRLEAD,
         ETCD,
-        STORE;
+        STORE,
+        CONNECTED_STORE;
 
         @Override
         public String toString() {
-            return name().toLowerCase(Locale.ROOT);
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
         }
     }
 
@@ -201,14 +203,22 @@ final class RunCommand implements Callable<Integer> {
         length.notices().forEach(notice -> out.println("warning    " + notice));
         out.flush();
         Program newest = switch (target) {
-            case FAIRLEAD -> server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
+            case FAIRLEAD, CONNECTED_STORE -> server != null ? Program.ofLauncher(server) : Program.ofThisBuild();
             case ETCD -> Program.etcd();
             case STORE -> Program.storeApplication();
         };
         Program first = from == null ? newest : Program.ofBuild(from);
         int clientCount = clients != null ? clients : ExperimentPlan.clientsFor(rate, running.size());
-        ExperimentPlan plan =
-                new ExperimentPlan(nodes, first, newest, clientCount, rate, length.duration(), runSeed, secure);
+        ExperimentPlan plan = new ExperimentPlan(
+                nodes,
+                first,
+                newest,
+                clientCount,
+                rate,
+                length.duration(),
+                runSeed,
+                secure,
+                target == Target.CONNECTED_STORE ? APPLICATIONS : 0);
         Report report = new Experiment(plan, running, byName).run();
         String summary = ExperimentSummary.of(report);
         out.print(summary);
@@ -223,9 +233,17 @@ final class RunCommand implements Callable<Integer> {
 
     private Collection<Nemeses> selectedNemeses() {
         if (nemeses.isEmpty()) {
-            return target == Target.STORE ? Nemeses.storeDefaults() : Nemeses.serverDefaults();
+            return switch (target) {
+                case FAIRLEAD, ETCD -> Nemeses.serverDefaults();
+                case STORE -> Nemeses.storeDefaults();
+                case CONNECTED_STORE -> Nemeses.connectedStoreDefaults();
+            };
         }
         for (Nemeses each : nemeses) {
+            if (target != Target.CONNECTED_STORE && Nemeses.clientFaults().contains(each)) {
+                throw new ParameterException(
+                        spec.commandLine(), "--nemesis " + each + " needs --target connected-store");
+            }
             if (target == Target.STORE && !each.supportsStore()) {
                 throw new ParameterException(spec.commandLine(), "--target store does not support --nemesis " + each);
             }
@@ -234,12 +252,15 @@ final class RunCommand implements Callable<Integer> {
     }
 
     private Collection<Workloads> selectedWorkloads() {
-        boolean isStore = target == Target.STORE;
+        boolean isStore = target == Target.STORE || target == Target.CONNECTED_STORE;
         for (Workloads each : workloads) {
             if (Workloads.storeWorkloads().contains(each) != isStore) {
                 throw new ParameterException(
                         spec.commandLine(),
-                        "--workload " + each + (isStore ? " cannot be combined with" : " needs") + " --target store");
+                        "--workload " + each
+                                + (isStore
+                                        ? " cannot be combined with --target " + target
+                                        : " needs --target store or connected-store"));
             }
         }
         if (isStore) {

@@ -96,6 +96,11 @@ public final class ClientSession {
         return cluster.members().get(memberIndex);
     }
 
+    /** Returns the process through which this client uses {@code fairlead-store}. */
+    public Member assignedApplication() {
+        return cluster.applications().get(clientIndex % cluster.applications().size());
+    }
+
     /** Returns this client's seeded random generator. */
     public RandomGenerator random() {
         return random;

@@ -22,10 +22,12 @@ public final class Cluster implements AutoCloseable {
     public static final String ROOT = "root";
 
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration SET_UP_TIMEOUT = Duration.ofMinutes(1);
 
     private final ExperimentPlan plan;
     private final Optional<Tls> tls;
     private final List<Member> members = new ArrayList<>();
+    private final List<Member> applications = new CopyOnWriteArrayList<>();
     private final @Nullable Network network = SocketOwner.isSupported() ? new Network() : null;
     private final Path directory;
     private final List<Member> standaloneMembers = new CopyOnWriteArrayList<>();
@@ -44,7 +46,8 @@ public final class Cluster implements AutoCloseable {
         for (int i = 1; i <= plan.members(); i++) {
             Member member = new Member("n" + i, directory, plan.program(), tls);
             if (network != null) {
-                member.advertisePeerPort(network.startProxyFor(member));
+                network.addSender(member);
+                member.advertisePeerPort(network.startProxyFor(member, member.peerPort()));
             }
             members.add(member);
         }
@@ -72,6 +75,33 @@ public final class Cluster implements AutoCloseable {
         for (Member member : members) {
             member.start();
         }
+    }
+
+    /** Starts the plan's connected applications, and waits for them. The members must be serving. */
+    void connectApplications() throws IOException, InterruptedException {
+        applications.addAll(ConnectedApplications.create(plan.applications(), directory, members, network));
+        if (plan.isSecure()) {
+            ConnectedApplications.grantToken(this);
+        }
+        for (Member application : applications) {
+            application.start();
+        }
+        awaitServing();
+    }
+
+    /** Returns whether the applications are clients of the members, instead of being the members. */
+    public boolean hasConnectedApplications() {
+        return plan.applications() > 0;
+    }
+
+    /** Returns the processes that use {@code fairlead-store}, including stopped ones. */
+    public List<Member> applications() {
+        return plan.program().isServer() ? applications : members;
+    }
+
+    /** Returns the members, followed by the connected applications. */
+    List<Member> processes() {
+        return Stream.concat(members.stream(), applications.stream()).toList();
     }
 
     /** Returns all members, including stopped ones. */
@@ -142,13 +172,13 @@ public final class Cluster implements AutoCloseable {
     }
 
     /**
-     * Waits until all members serve linearizable reads, restarting those that exited because of a fault.
+     * Waits until all processes serve linearizable reads, restarting those that exited because of a fault.
      *
      * @throws NotServingException if a member exits unexpectedly, or is not ready after five minutes, which a busy
      *     machine may need
      */
     public void awaitServing() throws InterruptedException {
-        for (Member member : members) {
+        for (Member member : processes()) {
             Condition serves = () -> {
                 // Restart the other members too, because this one may need them for a quorum.
                 restartAfterExpectedExits();
@@ -183,12 +213,12 @@ public final class Cluster implements AutoCloseable {
 
     /** Checks that no member has exited unless a fault caused it. */
     Verdict checkNoUnexpectedExits() {
-        List<String> ended = members.stream()
+        List<String> ended = processes().stream()
                 .filter(member -> member.unexpectedExitCount() > 0)
                 .map(member -> member + " exited unexpectedly, count: " + member.unexpectedExitCount())
                 .toList();
         return ended.isEmpty()
-                ? new Verdict.Linearizable(members.size())
+                ? new Verdict.Linearizable(processes().size())
                 : new Verdict.NotLinearizable(String.join("; ", ended));
     }
 
@@ -204,9 +234,9 @@ public final class Cluster implements AutoCloseable {
     /** Enables authentication unless it is enabled, and makes all clients log in as {@value #ROOT}. */
     public void enableAuthentication() throws IOException, InterruptedException {
         if (user.isEmpty()) {
-            postToAnyMember("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"root\"}");
-            postToAnyMember("/v3/auth/role/add", "{\"name\":\"root\"}");
-            postToAnyMember("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+            postUntilApplied("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"root\"}");
+            postUntilApplied("/v3/auth/role/add", "{\"name\":\"root\"}");
+            postUntilApplied("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
             postToAnyMember("/v3/auth/enable", "{}");
             authenticateAs(ROOT);
             awaitServing();
@@ -266,6 +296,25 @@ public final class Cluster implements AutoCloseable {
         throw last;
     }
 
+    /** Creates a user, role, grant or token. On a busy machine, an attempt can time out and still take effect. */
+    void postUntilApplied(String path, String body) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + SET_UP_TIMEOUT.toNanos();
+        while (true) {
+            try {
+                postToAnyMember(path, body);
+                return;
+            } catch (IOException e) {
+                if (String.valueOf(e.getMessage()).contains("already exists")) {
+                    return;
+                }
+                if (System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Thread.sleep(Condition.POLL_MILLIS);
+            }
+        }
+    }
+
     /** Kills the members and deletes their data when the JVM exits during a run. */
     private void cleanUpOnExit() {
         destroyAllMembers();
@@ -279,7 +328,7 @@ public final class Cluster implements AutoCloseable {
     /** Kills all members permanently, and continues if the cleanup of one fails. */
     private void destroyAllMembers() {
         for (Member member :
-                Stream.concat(members.stream(), standaloneMembers.stream()).toList()) {
+                Stream.concat(processes().stream(), standaloneMembers.stream()).toList()) {
             try {
                 member.killAndUnmountVolume();
             } catch (IOException e) {

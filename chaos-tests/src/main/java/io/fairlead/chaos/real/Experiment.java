@@ -94,6 +94,9 @@ public final class Experiment {
             if (plan.isSecure() && plan.program().isServer()) {
                 cluster.enableAuthentication();
             }
+            if (cluster.hasConnectedApplications()) {
+                cluster.connectApplications();
+            }
             Load load = newLoad();
             try {
                 for (Map.Entry<String, Workload> each : workloads.entrySet()) {
@@ -173,7 +176,7 @@ public final class Experiment {
             lines.addAll(each.workload().measurements());
         }
         if (plan.program().isJava()) {
-            for (Member member : cluster.members()) {
+            for (Member member : cluster.processes()) {
                 lines.add(LogWarnings.summarize(member.logFile()));
             }
         }

@@ -13,6 +13,7 @@ import java.time.Duration;
  * @param duration how long faults are injected
  * @param seed the seed for faults and requests
  * @param isSecure whether TLS and authentication are enabled
+ * @param applications the number of processes that connect to the members with {@code fairlead-store}
  */
 public record ExperimentPlan(
         int members,
@@ -22,7 +23,21 @@ public record ExperimentPlan(
         int rate,
         Duration duration,
         long seed,
-        boolean isSecure) {
+        boolean isSecure,
+        int applications) {
+    /** A plan without connected applications. */
+    public ExperimentPlan(
+            int members,
+            Program program,
+            Program upgrade,
+            int clients,
+            int rate,
+            Duration duration,
+            long seed,
+            boolean isSecure) {
+        this(members, program, upgrade, clients, rate, duration, seed, isSecure, 0);
+    }
+
     /** A plan without TLS and authentication. */
     public ExperimentPlan(
             int members, Program program, Program upgrade, int clients, int rate, Duration duration, long seed) {

@@ -105,7 +105,7 @@ public final class GatewayClient {
             throws IOException, InterruptedException {
         HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
         discardExpiredToken(response);
-        if (response.statusCode() != 200) {
+        if (response.statusCode() / 100 != 2) {
             throw new IOException(path + " returned status " + response.statusCode() + ": " + response.body());
         }
         return JSON.readTree(response.body());

@@ -66,7 +66,11 @@ public final class Member {
         return clientUrl;
     }
 
-    private String urlForPort(int port) {
+    int clientPort() {
+        return clientPort;
+    }
+
+    String urlForPort(int port) {
         return (tls.isPresent() ? "https" : "http") + "://127.0.0.1:" + port;
     }
 

@@ -6,24 +6,31 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
  * Routes all traffic between members through a {@link Link} per direction. Client traffic bypasses it, so clients can
- * still reach a member that is partitioned from its peers. Thread-safe.
+ * still reach a member that is partitioned from its peers. Only connected applications have links of their own.
+ * Thread-safe.
  */
 public final class Network implements AutoCloseable {
     private record LinkKey(Member from, Member to) {}
 
     private final Map<LinkKey, Link> links = new HashMap<>();
-    private final Map<Member, PeerProxy> proxies = new ConcurrentHashMap<>();
+    private final List<PeerProxy> proxies = new CopyOnWriteArrayList<>();
+    private final List<Member> senders = new CopyOnWriteArrayList<>();
 
     Network() {}
 
-    /** Starts a proxy in front of a member's peer port, and returns the proxy's port. */
-    int startProxyFor(Member to) throws IOException {
-        PeerProxy proxy = new PeerProxy(this, to);
-        proxies.put(to, proxy);
+    /** Lets a process connect to the proxies. */
+    void addSender(Member sender) {
+        senders.add(sender);
+    }
+
+    /** Starts a proxy in front of a port of a member, and returns the proxy's port. */
+    int startProxyFor(Member to, int port) throws IOException {
+        PeerProxy proxy = new PeerProxy(this, to, port);
+        proxies.add(proxy);
         proxy.start();
         return proxy.port();
     }
@@ -31,7 +38,7 @@ public final class Network implements AutoCloseable {
     Optional<Member> findConnectingMember(Socket accepted) throws IOException {
         Optional<SocketOwner> owner = SocketOwner.of(accepted);
         if (owner.isPresent()) {
-            for (Member member : proxies.keySet()) {
+            for (Member member : senders) {
                 if (member.isRunning() && owner.get().isOwnedByProcess(member.pid())) {
                     return Optional.of(member);
                 }
@@ -61,7 +68,7 @@ public final class Network implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        for (PeerProxy proxy : proxies.values()) {
+        for (PeerProxy proxy : proxies) {
             proxy.close();
         }
     }

@@ -8,13 +8,14 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Optional;
 
-/** A TCP proxy in front of a member's peer port, which applies the faults of each {@link Link} to the traffic. */
+/** A TCP proxy in front of a port of a member, which applies the faults of each {@link Link} to the traffic. */
 final class PeerProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int BACKLOG = 128;
 
     private final Network network;
     private final Member member;
+    private final int targetPort;
     private final ServerSocket server;
 
     /** A task that runs on its own thread until its socket is closed. */
@@ -23,9 +24,10 @@ final class PeerProxy implements AutoCloseable {
     }
 
     /** Creates the proxy and binds its listening socket. */
-    PeerProxy(Network network, Member member) throws IOException {
+    PeerProxy(Network network, Member member, int targetPort) throws IOException {
         this.network = network;
         this.member = member;
+        this.targetPort = targetPort;
         this.server = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
     }
 
@@ -65,7 +67,7 @@ final class PeerProxy implements AutoCloseable {
                 Link requestLink = network.linkBetween(sender.get(), member);
                 Link responseLink = network.linkBetween(member, sender.get());
                 requestLink.awaitDelivery();
-                try (Socket outbound = new Socket(InetAddress.getLoopbackAddress(), member.peerPort())) {
+                try (Socket outbound = new Socket(InetAddress.getLoopbackAddress(), targetPort)) {
                     startDaemonThread("from-" + member, () -> forwardBytes(outbound, inbound, responseLink));
                     forwardBytes(inbound, outbound, requestLink);
                 }

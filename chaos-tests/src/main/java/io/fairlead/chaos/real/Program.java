@@ -52,7 +52,7 @@ public record Program(List<String> command) {
         return new Program(List.of(launcher.toAbsolutePath().toString()));
     }
 
-    /** Returns the command for an application that embeds {@code fairlead-store}. */
+    /** Returns the command for an application that uses {@code fairlead-store}. */
     public static Program storeApplication() {
         return jvmCommand(System.getProperty("java.class.path")).withOptions(STORE_MAIN);
     }

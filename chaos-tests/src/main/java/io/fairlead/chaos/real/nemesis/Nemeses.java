@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real.nemesis;
 
+import io.fairlead.chaos.real.Member;
 import io.fairlead.chaos.real.Nemesis;
 import java.util.EnumSet;
 import java.util.Locale;
@@ -57,6 +58,14 @@ public enum Nemeses {
     FAILING_SYNC(() -> new SyscallNemesis("fails a sync", "fsync,fdatasync:error=EIO:when=1", true)),
     /** Shifts the clocks of members, or changes their speed. */
     CLOCK(ClockNemesis::new),
+    /** Stops a connected application with SIGTERM, so that it closes its store. */
+    CLIENT_CLOSE(() -> new ClientProcessNemesis("closes", Member::stop)),
+    /** Kills a connected application with SIGKILL. */
+    CLIENT_KILL(() -> new ClientProcessNemesis("kills", Member::kill)),
+    /** Suspends a connected application for longer than a lease. */
+    CLIENT_PAUSE_LONG(() -> new ProlongedNemesis(new ClientProcessNemesis("pauses", Member::pause))),
+    /** Cuts off a connected application for longer than a lease. */
+    CLIENT_PARTITION_LONG(() -> new ProlongedNemesis(new ClientPartitionNemesis())),
     /** Injects no fault. */
     NONE(NoFaultNemesis::new);
 
@@ -69,7 +78,21 @@ public enum Nemeses {
 
     /** Returns the faults that a server gets unless others are selected. */
     public static Set<Nemeses> serverDefaults() {
-        return EnumSet.complementOf(EnumSet.of(NONE, PAUSE_LONG, PARTITION_LONG));
+        Set<Nemeses> faults = EnumSet.complementOf(EnumSet.of(NONE, PAUSE_LONG, PARTITION_LONG));
+        faults.removeAll(clientFaults());
+        return faults;
+    }
+
+    /** Returns the faults that need connected applications. */
+    public static Set<Nemeses> clientFaults() {
+        return EnumSet.range(CLIENT_CLOSE, CLIENT_PARTITION_LONG);
+    }
+
+    /** Returns the faults that servers and their connected applications get unless others are selected. */
+    public static Set<Nemeses> connectedStoreDefaults() {
+        Set<Nemeses> faults = storeDefaults();
+        faults.addAll(clientFaults());
+        return faults;
     }
 
     /** Returns the faults that the embedded store gets unless others are selected. */

@@ -24,6 +24,14 @@ enum TargetSelector {
         };
     }
 
+    /** Selects a connected application, if possible one that another fault has not stopped. */
+    static Member chooseApplication(Cluster cluster, RandomGenerator random) {
+        List<Member> running = cluster.applications().stream()
+                .filter(Member::isRunningAndNotPaused)
+                .toList();
+        return running.isEmpty() ? cluster.applications().get(0) : running.get(random.nextInt(running.size()));
+    }
+
     static String joinNames(List<Member> members) {
         return members.stream().map(Member::name).sorted().collect(Collectors.joining(", "));
     }

@@ -45,7 +45,8 @@ final class HoldChecker {
             }
         }
         return gapsAfter(Hold.End.TOLD).getCount() == 0
-                ? new Verdict.Unknown("no running holder lost its lock to another member; use --nemesis partition-long")
+                ? new Verdict.Unknown("no running holder lost its lock to another member; use --nemesis partition-long"
+                        + " or client-partition-long")
                 : new Verdict.Linearizable(handovers.size());
     }
 

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.logging.MemberLog;
+import io.fairlead.store.ClientBuilder;
 import io.fairlead.store.Codec;
 import io.fairlead.store.FairleadStore;
 import io.fairlead.store.StoreException;
@@ -22,8 +23,9 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 
 /**
- * An application that embeds one member of {@code fairlead-store}, and performs the calls that workloads send over
- * HTTP. It has the few options and endpoints of a server that the experiment needs to control it.
+ * An application that embeds one member of {@code fairlead-store}, or connects to {@code --endpoints}, and performs the
+ * calls that workloads send over HTTP. It has the few options and endpoints of a server that the experiment needs to
+ * control it.
  */
 public final class StoreApplication {
     static final int OK = 200;
@@ -73,6 +75,20 @@ public final class StoreApplication {
         }
 
         FairleadStore openStore() {
+            return words.contains("--endpoints") ? connect() : embed();
+        }
+
+        private FairleadStore connect() {
+            ClientBuilder builder = FairleadStore.connect(get("--endpoints"))
+                    .keyPrefix(get("--key-prefix"))
+                    .instanceName(get("--name"));
+            if (words.contains("--token")) {
+                builder.tls(path("--cacert")).token(get("--token"));
+            }
+            return builder.open();
+        }
+
+        private FairleadStore embed() {
             FairleadStore.Builder builder = FairleadStore.builder(path("--data-dir"))
                     .address(addresses("--initial-advertise-peer-urls"))
                     .listenAddress(addresses("--listen-peer-urls"))

@@ -17,14 +17,14 @@ public final class StoreCounterWorkload extends StoreWorkload {
     @Override
     public void runClient(ClientSession session) throws Exception {
         while (session.isRunning()) {
-            call(session, session.assignedMember(), session.random().nextInt(4) == 0 ? READ : INCREMENT);
+            call(session, session.assignedApplication(), session.random().nextInt(4) == 0 ? READ : INCREMENT);
         }
     }
 
     @Override
     public void readFinalState(ClientSession session) throws Exception {
-        callEveryMember(session, INCREMENT);
-        callEveryMember(session, READ);
+        callEveryApplication(session, INCREMENT);
+        callEveryApplication(session, READ);
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class StoreLockWorkload extends StoreWorkload {
 
     @Override
     public void setUp(ClientSession session) throws Exception {
-        members = session.cluster().members();
+        members = session.cluster().applications();
         requireOwnLocks(session);
         for (Member member : members) {
             for (Member owner : members) {
@@ -55,7 +55,7 @@ public final class StoreLockWorkload extends StoreWorkload {
             int index = session.random().nextInt(members.size() + 1);
             write(
                     session,
-                    session.assignedMember(),
+                    session.assignedApplication(),
                     index < members.size() ? members.get(index).name() : SHARED);
         }
     }

@@ -23,7 +23,7 @@ public final class StoreMapWorkload extends StoreWorkload {
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        Member member = session.assignedMember();
+        Member member = session.assignedApplication();
         while (session.isRunning()) {
             long value = calls.incrementAndGet();
             long key = value / CALLS_PER_ROTATION * KEYS + session.random().nextInt(KEYS);
@@ -48,9 +48,9 @@ public final class StoreMapWorkload extends StoreWorkload {
     /** Reads all keys, because a write that was reported as not applied could appear after the clients have moved on. */
     @Override
     public void readFinalState(ClientSession session) throws Exception {
-        callEveryMember(session, Map.of("f", "write", "key", "last", "value", 0));
+        callEveryApplication(session, Map.of("f", "write", "key", "last", "value", 0));
         for (long key = 0; key < (calls.get() / CALLS_PER_ROTATION + 1) * KEYS; key++) {
-            callEveryMember(session, Map.of("f", "read", "key", key));
+            callEveryApplication(session, Map.of("f", "read", "key", key));
         }
     }
 

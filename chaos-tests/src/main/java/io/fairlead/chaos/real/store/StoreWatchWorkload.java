@@ -31,6 +31,7 @@ public final class StoreWatchWorkload extends StoreWorkload {
     private final AtomicLong events = new AtomicLong();
     private final AtomicLong compactedSnapshots = new AtomicLong();
     private final Queue<Watcher> watchers = new ConcurrentLinkedQueue<>();
+    private boolean isConnected;
 
     public StoreWatchWorkload() {
         super("watch", HistoryModel.WATCHES);
@@ -38,13 +39,25 @@ public final class StoreWatchWorkload extends StoreWorkload {
 
     @Override
     public void configureMembers(Cluster cluster) {
-        cluster.members().forEach(member -> member.addOption(StoreApplication.RETENTION_OPTION + "=" + RETENTION));
+        isConnected = cluster.hasConnectedApplications();
+        if (!isConnected) {
+            cluster.members().forEach(member -> member.addOption(StoreApplication.RETENTION_OPTION + "=" + RETENTION));
+        }
+    }
+
+    @Override
+    public int observerCount() {
+        return isConnected ? 1 : 0;
     }
 
     @Override
     public void runClient(ClientSession session) throws Exception {
-        Watcher steady = new Watcher(session.assignedMember());
-        Watcher rewinding = new Watcher(session.assignedMember());
+        if (session.clientIndex() == session.clientCount()) {
+            compactServers(session);
+            return;
+        }
+        Watcher steady = new Watcher(session.assignedApplication());
+        Watcher rewinding = new Watcher(session.assignedApplication());
         watchers.addAll(List.of(steady, rewinding));
         while (session.isRunning()) {
             switch (session.random().nextInt(10)) {
@@ -58,10 +71,34 @@ public final class StoreWatchWorkload extends StoreWorkload {
         }
     }
 
+    /** Unlike automatic compaction, this ends before the members' hashes are compared, which a compaction changes. */
+    private void compactServers(ClientSession session) throws InterruptedException {
+        for (long revision = lastWrite.get(); session.isRunningAfter(RETENTION); revision = lastWrite.get()) {
+            var unused = succeedsOnServer(session, "/v3/kv/compaction", "{\"revision\":" + revision + "}");
+        }
+    }
+
+    /** Makes the check of {@link WatchEndpoint} for a connected application, which has no metric for it. */
+    private void requireCompacted(ClientSession session, long from) throws InterruptedException {
+        if (succeedsOnServer(session, "/v3/kv/range", "{\"key\":\"AA==\",\"revision\":" + (from - 1) + "}")) {
+            reportProblem("a snapshot replaced the retained revision " + from);
+        }
+    }
+
+    private static boolean succeedsOnServer(ClientSession session, String path, String body)
+            throws InterruptedException {
+        try {
+            session.cluster().shuffledMembers(session.random()).get(0).gateway().post(path, body);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     private boolean put(ClientSession session) throws IOException, InterruptedException {
         Optional<JsonNode> response = call(
                 session,
-                session.assignedMember(),
+                session.assignedApplication(),
                 Map.of("f", "put", "key", session.random().nextInt(KEYS), "value", ids.incrementAndGet()));
         response.ifPresent(
                 written -> lastWrite.accumulateAndGet(written.path("revision").asLong(), Math::max));
@@ -72,7 +109,7 @@ public final class StoreWatchWorkload extends StoreWorkload {
     @Override
     public void readFinalState(ClientSession session) throws Exception {
         requireProgress("the last write keeps failing", () -> put(session));
-        Watcher fromStart = new Watcher(session.assignedMember());
+        Watcher fromStart = new Watcher(session.assignedApplication());
         fromStart.restartAt(2);
         watchers.add(fromStart);
         for (Watcher watcher : watchers) {
@@ -106,6 +143,9 @@ public final class StoreWatchWorkload extends StoreWorkload {
             if (response == null) {
                 restartAt(from); // The lost response may have had events.
             } else if (response.has("snapshot")) {
+                if (isConnected && from > 1) {
+                    requireCompacted(session, from);
+                }
                 compactedSnapshots.addAndGet(from == 0 ? 0 : 1);
                 from = response.path("snapshot").asLong() + 1;
             } else {

@@ -96,9 +96,14 @@ abstract class StoreWorkload implements Workload {
         }
     }
 
-    /** Requires that a call succeeds on each member. */
-    final void callEveryMember(ClientSession session, Map<String, ?> fields) throws InterruptedException {
-        for (Member member : session.cluster().members()) {
+    /** Fails the workload. */
+    final void reportProblem(String problem) {
+        problems.add(problem);
+    }
+
+    /** Requires that a call succeeds on each application. */
+    final void callEveryApplication(ClientSession session, Map<String, ?> fields) throws InterruptedException {
+        for (Member member : session.cluster().applications()) {
             requireProgress(
                     member + " keeps failing " + fields,
                     () -> call(session, member, fields).isPresent());

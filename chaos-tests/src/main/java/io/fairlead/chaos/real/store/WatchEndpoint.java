@@ -62,9 +62,11 @@ final class WatchEndpoint {
 
         @Override
         public synchronized void onSnapshot(Listing<Long> snapshot) {
-            // The metric is 0 while the member's data is being replaced.
-            long compacted = Objects.requireNonNull(store.metrics().get("store.compacted_revision"))
-                    .longValue();
+            // The metric is 0 while the member's data is being replaced. For a client, the workload checks this.
+            long compacted = !store.isEmbedded()
+                    ? 0
+                    : Objects.requireNonNull(store.metrics().get("store.compacted_revision"))
+                            .longValue();
             if (compacted > 0 && compacted < nextRevision) {
                 throw new IllegalStateException("a snapshot replaced the retained revision " + nextRevision);
             }

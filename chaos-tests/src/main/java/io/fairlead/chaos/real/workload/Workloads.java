@@ -54,15 +54,15 @@ public enum Workloads {
     AVAILABILITY(AvailabilityWorkload::new),
     /** Deployments, publications and znode writes at a high rate, without faults. */
     CHURN(ChurnWorkload::new),
-    /** Reads, writes and removes keys of the embedded store. */
+    /** Reads, writes and removes keys of the store. */
     STORE_MAP(StoreMapWorkload::new),
-    /** Increments and reads a counter of the embedded store. */
+    /** Increments and reads a counter of the store. */
     STORE_COUNTER(StoreCounterWorkload::new),
-    /** Writes and watches keys of the embedded store. */
+    /** Writes and watches keys of the store. */
     STORE_WATCH(StoreWatchWorkload::new),
-    /** Holds locks of the embedded store. */
+    /** Holds locks of the store. */
     STORE_LOCK(StoreLockWorkload::ofLocks),
-    /** Runs singleton tasks of the embedded store. */
+    /** Runs singleton tasks of the store. */
     STORE_SINGLETON(StoreLockWorkload::ofSingletons);
 
     @SuppressWarnings("ImmutableEnumChecker") // The supplier is stateless.
@@ -79,7 +79,7 @@ public enum Workloads {
         return workloads;
     }
 
-    /** Returns the workloads for an application that embeds the store. */
+    /** Returns the workloads for an application that uses {@code fairlead-store}. */
     public static Set<Workloads> storeWorkloads() {
         return EnumSet.range(STORE_MAP, STORE_SINGLETON);
     }
