@@ -4,6 +4,7 @@ import io.fairlead.bench.compare.CompareCommand;
 import io.fairlead.bench.compare.ConsulCommand;
 import io.fairlead.bench.compare.FailoverCommand;
 import io.fairlead.bench.compare.FleetCommand;
+import io.fairlead.bench.compare.LocksCommand;
 import io.fairlead.bench.compare.ManyCommand;
 import io.fairlead.bench.compare.RegistryCommand;
 import io.fairlead.bench.embedded.EmbeddedCommand;
@@ -29,6 +30,7 @@ import picocli.CommandLine.Command;
             EmbeddedCommand.class,
             GroupsCommand.class,
             StoresCommand.class,
+            LocksCommand.class,
             ChartsCommand.class
         })
 public final class Main {

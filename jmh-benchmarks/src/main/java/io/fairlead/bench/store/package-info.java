@@ -1,5 +1,5 @@
 /**
- * Compares {@code fairlead-store} with other embedded stores.
+ * Compares {@code fairlead-store} with other embedded stores, and its connected locks with Curator's.
  *
  * <p>The code runs on the threads of JMH.
  */
