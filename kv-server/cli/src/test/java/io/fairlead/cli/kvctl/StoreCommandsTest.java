@@ -8,6 +8,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.protobuf.UnknownFieldSet;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.kv.bolt.BoltFile;
+import io.fairlead.kv.bolt.BoltWriter;
+import io.fairlead.kv.bolt.Layout;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
@@ -23,8 +26,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -236,6 +241,30 @@ class StoreCommandsTest {
         assertThat(fail("store import", released)).contains("permission denied");
         assertThat(fail("store import --key-prefix=", released)).contains("invalid --key-prefix");
         assertThat(succeed("get --prefix apps/refused")).isEmpty();
+    }
+
+    @Test
+    void import_ignores_the_guard_of_a_lock_request_and_refuses_unknown_keys() throws Exception {
+        String command = "store import --key-prefix apps/guard";
+
+        assertThat(fail(command, backupWithKey("other"))).contains("it has the key \"other\"");
+        assertThat(succeed(command, backupWithKey("g1f"))).contains("Imported map entries: 0");
+    }
+
+    private Path backupWithKey(String key) throws Exception {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        writeKey(new BoltWriter(bytes, writeKey(BoltWriter.forMeasuring(), key)), key);
+        bytes.write(MessageDigest.getInstance("SHA-256").digest(bytes.toByteArray()));
+        return Files.write(directory.resolve(key), bytes.toByteArray());
+    }
+
+    private static Layout writeKey(BoltWriter out, String key) throws IOException {
+        byte[] value =
+                KeyValue.newBuilder().setKey(TestMember.utf8(key)).build().toByteArray();
+        out.beginBucket("key");
+        out.put(ByteBuffer.allocate(17).putLong(2).array(), value, value.length);
+        out.endBucket();
+        return out.finish();
     }
 
     @Test
