@@ -224,6 +224,28 @@ class ConnectedStoreTest extends StoreContract {
     }
 
     @Test
+    @Tag("extended")
+    void lock_request_does_not_wait_for_a_server_that_hangs() {
+        List<EmbeddedMember> members = servers.members;
+        members.get(1).stop();
+        try (FairleadStore store = FairleadStore.connect(servers.endpoints().subList(0, 2))
+                .tls(servers.tls.certificate())
+                .token(token)
+                .keyPrefix("orders")
+                .leaseTtl(Duration.ofHours(1))
+                .requestTimeout(Duration.ofHours(1))
+                .open()) {
+            FencedLock held = store.lock(name);
+            startMembers();
+            members.get(0).pause();
+            var unused = held.closeAsync();
+            assertThat(store.lockAsync(name)).succeedsWithin(HANG_GUARD);
+        } finally {
+            startMembers();
+        }
+    }
+
+    @Test
     void client_works_without_rocksdb_and_a_member_names_what_is_missing(@TempDir Path directory) throws Exception {
         List<URL> path = new ArrayList<>();
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {

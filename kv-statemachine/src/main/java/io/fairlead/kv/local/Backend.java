@@ -22,7 +22,7 @@ import java.util.concurrent.Executor;
  * must not run application code. It fails with the exception that the application is to see.
  */
 public interface Backend {
-    /** A page ends with the entry that reaches this size. */
+    /** A page ends with the entry that reaches this size, or earlier. */
     int MAX_PAGE_BYTES = 4 << 20;
 
     /** Applies a command at most once. A command that the store rejects completes with an error result. */

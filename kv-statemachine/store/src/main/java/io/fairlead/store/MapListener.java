@@ -22,7 +22,7 @@ public interface MapListener<V> {
     void onSnapshot(Listing<V> snapshot);
 
     /**
-     * Called instead of {@link #onSnapshot} if the entries exceed 1/6 of the heap. By default, the first page goes to
+     * Called with each page of a snapshot, which has several only above 1/6 of the heap. By default, the first page goes to
      * {@code onSnapshot}, and the other entries to {@link #onChange} with the revision of the snapshot. Override this if the
      * listener acts on missing entries, or saves its revision: both must wait for the last page.
      *

@@ -114,6 +114,11 @@ final class PendingRequests<C> {
             owner.retryLater(this);
         }
 
+        /** Explains a timeout of which nothing else is known. */
+        String describeSilence() {
+            return "no quorum has answered";
+        }
+
         /** Returns the reason of a timeout, given the failure of the last attempt. */
         Reason reasonOfTimeout(@Nullable Throwable last) {
             return Reason.UNAVAILABLE;
@@ -185,7 +190,7 @@ final class PendingRequests<C> {
             String cause = problem.get();
             Throwable last = request.lastFailure;
             if (cause.isEmpty()) {
-                cause = last == null ? "no quorum has answered" : String.valueOf(last.getMessage());
+                cause = last == null ? request.describeSilence() : String.valueOf(last.getMessage());
             }
             request.abort(new StoreException(
                     request.reasonOfTimeout(last),

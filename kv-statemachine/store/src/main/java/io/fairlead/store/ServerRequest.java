@@ -46,6 +46,11 @@ final class ServerRequest<T> extends PendingRequests.Request<Selection, T> imple
     }
 
     @Override
+    String describeSilence() {
+        return "the server has not responded";
+    }
+
+    @Override
     void attempt(Selection server) {
         server.rejection().ifPresentOrElse(this::onRejected, () -> server.start(new UnaryCall(request, this)));
     }

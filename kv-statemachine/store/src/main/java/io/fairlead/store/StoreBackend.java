@@ -107,8 +107,7 @@ abstract class StoreBackend extends AbstractBackend {
     @Override
     public final RuntimeException unavailable(String message) {
         String problem = problem();
-        return new StoreException(
-                Reason.UNAVAILABLE, message + ": " + (problem.isEmpty() ? "no majority has responded" : problem));
+        return new StoreException(Reason.UNAVAILABLE, message + ": " + (problem.isEmpty() ? "no response" : problem));
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.fairlead.kv.local.KeyMap;
 import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.RangeRequest;
@@ -29,11 +30,13 @@ import io.fairlead.store.client.ServerSelector;
 import io.fairlead.store.client.ServerSelector.Selection;
 import io.netty.handler.ssl.SslContext;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +61,10 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
     private final PendingRequests<Selection> requests;
     private final AtomicLong revision = new AtomicLong();
     private final AtomicLong serverChanges = new AtomicLong();
+
+    /** Completes when the latest scan of several pages has ended. */
+    private final AtomicReference<CompletionStage<?>> largeScans =
+            new AtomicReference<>(CompletableFuture.completedFuture(true));
 
     // Written by the event loop.
     private volatile ServerState state = ServerState.getDefaultInstance();
@@ -210,8 +217,10 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
 
     @Override
     public CompletionStage<KeyMap.Scan> scan(KeyRange range, long maxBytes, boolean linearizable) {
-        Supplier<CompletionStage<KeyMap.Scan>> attempt =
-                () -> appendPages(new KeyMap.Scan(new ArrayList<>(), 0, range), maxBytes, linearizable);
+        Supplier<CompletionStage<KeyMap.Scan>> attempt = () -> KeyMap.page(this, range, 0, PAGE_ENTRIES, linearizable)
+                .thenCompose(first -> first.rest() == null
+                        ? CompletableFuture.completedFuture(first)
+                        : finishInTurn(first, maxBytes));
         CompletionStage<KeyMap.Scan> result = attempt.get();
         for (int i = 1; i < SCAN_ATTEMPTS; i++) {
             result = result.exceptionallyCompose(failure -> Failures.of(failure).reason() == Reason.COMPACTED
@@ -221,22 +230,24 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
         return result;
     }
 
-    private CompletionStage<KeyMap.Scan> appendPages(KeyMap.Scan scan, long bytesLeft, boolean linearizable) {
-        KeyRange rest = scan.rest();
-        if (rest == null || bytesLeft < 0) {
-            return CompletableFuture.completedFuture(scan);
-        }
-        return KeyMap.page(this, rest, scan.revision(), PAGE_ENTRIES, linearizable)
-                .thenCompose(page -> {
-                    scan.entries().addAll(page.entries());
-                    return appendPages(
-                            new KeyMap.Scan(scan.entries(), page.revision(), page.rest()),
-                            bytesLeft
-                                    - page.entries().stream()
-                                            .mapToLong(KeyMap::heapBytes)
-                                            .sum(),
-                            false);
-                });
+    /** Each large scan may take a sixth of the heap, so they run one at a time, as on a member. */
+    private CompletionStage<KeyMap.Scan> finishInTurn(KeyMap.Scan first, long maxBytes) {
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        return largeScans
+                .getAndSet(ended)
+                .thenComposeAsync(turn -> appendPages(new ArrayList<>(), first, maxBytes), worker()::execute)
+                .whenComplete((scan, failure) -> ended.complete(true));
+    }
+
+    private CompletionStage<KeyMap.Scan> appendPages(List<KeyValue> entries, KeyMap.Scan page, long maxBytes) {
+        entries.addAll(page.entries());
+        long bytesLeft =
+                maxBytes - page.entries().stream().mapToLong(KeyMap::heapBytes).sum();
+        KeyRange rest = page.rest();
+        return rest == null || bytesLeft < 0
+                ? CompletableFuture.completedFuture(new KeyMap.Scan(entries, page.revision(), rest))
+                : KeyMap.page(this, rest, page.revision(), PAGE_ENTRIES, false)
+                        .thenCompose(next -> appendPages(entries, next, bytesLeft));
     }
 
     @Override

@@ -365,7 +365,7 @@ public final class StoreMap<V> {
      * Reads the entries with a prefix in pages.
      *
      * @param prefix the start of the keys; empty for all
-     * @param size the maximum number of entries; a page also ends when it reaches 4 MiB
+     * @param size the maximum number of entries; a page also ends at 4 MiB, or at 1 MiB for a client
      * @return the first page
      */
     public Page<V> list(String prefix, int size) {
@@ -376,7 +376,7 @@ public final class StoreMap<V> {
      * {@return a future for the result of {@link #list(String, int)}}
      *
      * @param prefix the start of the keys; empty for all
-     * @param size the maximum number of entries; a page also ends when it reaches 4 MiB
+     * @param size the maximum number of entries; a page also ends at 4 MiB, or at 1 MiB for a client
      */
     public CompletableFuture<Page<V>> listAsync(String prefix, int size) {
         return readPage(keys.range(prefix), 0, size).async();
@@ -480,11 +480,7 @@ public final class StoreMap<V> {
 
         @Override
         public void onSnapshot(KeyMap.Scan snapshot) {
-            if (snapshot.rest() == null) {
-                listener.onSnapshot(listing(snapshot));
-            } else {
-                listener.onSnapshotPage(listing(snapshot), true, false);
-            }
+            listener.onSnapshotPage(listing(snapshot), true, snapshot.rest() == null);
         }
 
         @Override

@@ -7,7 +7,6 @@ import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
-import io.fairlead.kv.local.Backend;
 import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.remote.ServerState;
@@ -35,6 +34,9 @@ import java.util.function.BiFunction;
  */
 record StoreService(Replica replica, StoreWrites writes) {
     static final String SERVICE = "fairlead.store.Store/";
+
+    /** A client has a page in memory several times while it decodes it. */
+    private static final int PAGE_BYTES = 1 << 20;
 
     void addTo(Rpcs rpcs) {
         StoreResult result = StoreResult.getDefaultInstance();
@@ -164,7 +166,7 @@ record StoreService(Replica replica, StoreWrites writes) {
                 isGet ? Length.SHORT : Length.LONG,
                 store -> switch (read.getKind()) {
                     case GET, COUNT -> resultOf(store.range(request));
-                    case PAGE -> resultOf(store.page(request, Backend.MAX_PAGE_BYTES));
+                    case PAGE -> resultOf(store.page(request, PAGE_BYTES));
                     case UNCHANGED_THROUGH ->
                         number(store.unchangedThrough(
                                 KeyRange.of(

@@ -115,7 +115,7 @@ public final class Connector {
     private static String describe(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
-                return "the server does not use TLS";
+                return "the port does not use TLS: check the scheme, and that this is a client port";
             }
             if (cause instanceof CertificateException) {
                 return "the server's certificate must be signed by a trusted CA and match the host: "

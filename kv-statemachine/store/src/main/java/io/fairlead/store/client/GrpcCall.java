@@ -38,6 +38,11 @@ abstract class GrpcCall {
         return false;
     }
 
+    /** Returns whether the caller recovers from an unknown outcome by itself, as locks and leases do. */
+    boolean isRecoverable() {
+        return false;
+    }
+
     /** Returns whether the call overtakes those that wait, so that a burst cannot cost a lease or a watch. */
     boolean isUrgent() {
         return true;

@@ -161,10 +161,15 @@ final class GrpcConnection extends Http2EventAdapter {
         }
     }
 
+    /** Stops waiting for the writes whose callers can continue on another server. */
+    void failRecoverableWrites() {
+        failIf((id, call) -> call.isRecoverable(), CallStatus.UNAVAILABLE, "no response from " + endpoint);
+    }
+
     /** Fails all calls, and closes the connection. */
     void close(String reason) {
         lose(reason);
-        failIf((id, call) -> true, CallStatus.UNAVAILABLE, reason);
+        failIf((id, call) -> true, CallStatus.UNAVAILABLE, endpoint + ": " + reason);
         isClosed = true;
         closeIfIdle();
     }

@@ -219,7 +219,8 @@ public final class ServerSelector {
             probe = null;
             if (old != null) {
                 old.retire("the connection to " + endpoint + " has ended");
-                connector.schedule(options.requestTimeout(), () -> old.close("no response from " + endpoint));
+                connector.schedule(options.interval(), old::failRecoverableWrites);
+                connector.schedule(options.requestTimeout(), () -> old.close("no response"));
             }
         }
 

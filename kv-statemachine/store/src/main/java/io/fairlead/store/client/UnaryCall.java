@@ -51,6 +51,14 @@ public final class UnaryCall extends GrpcCall {
     }
 
     @Override
+    boolean isRecoverable() {
+        return request instanceof StoreWrite write
+                && !write.hasUpdate()
+                && !write.hasAdd()
+                && write.getDeleteRange().getRangeEnd().isEmpty();
+    }
+
+    @Override
     boolean isUrgent() {
         return listener.isEssential();
     }
