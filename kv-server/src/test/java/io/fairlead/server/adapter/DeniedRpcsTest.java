@@ -5,9 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
 import io.fairlead.kv.proto.AddRequest;
-import io.fairlead.kv.remote.StoreProbe;
-import io.fairlead.kv.remote.StoreRead;
-import io.fairlead.kv.remote.StoreRenewal;
 import io.fairlead.kv.remote.StoreResult;
 import io.fairlead.kv.remote.StoreWrite;
 import io.fairlead.server.AdapterSupport;
@@ -25,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Calls every gRPC method of the adapters without sufficient credentials. etcd's methods and gRPC's standard services
- * are excluded.
+ * are excluded, as are those of the store: {@code DeniedCallsTest} has them.
  */
 class DeniedRpcsTest {
     private static final String NACOS = "Request/request";
@@ -44,18 +41,6 @@ class DeniedRpcsTest {
             "ConfigPublish",
             "ConfigRemove",
             "ConfigBatchListen");
-
-    /** These methods reject an empty request as invalid. */
-    private static final Map<String, Message> STORE_REQUESTS = Map.of(
-            "fairlead.store.Store/Probe",
-                    StoreProbe.newBuilder().setKeyPrefix("x").build(),
-            "fairlead.store.Store/Read",
-                    StoreRead.newBuilder().setKey(TestMember.utf8("x")).build(),
-            "fairlead.store.Store/Renew", StoreRenewal.newBuilder().setLease(7).build(),
-            "fairlead.store.Store/Write",
-                    StoreWrite.newBuilder()
-                            .setAdd(AddRequest.newBuilder().setKey(TestMember.utf8("x")))
-                            .build());
 
     @Test
     void store_update_cannot_change_system_keys_or_grant_unused_leases() throws Exception {
@@ -93,8 +78,6 @@ class DeniedRpcsTest {
                         .start();
                 GrpcTestClient calls = new GrpcTestClient(kv.endpoints().get(0).getAuthority())) {
             HttpTester http = AdapterSupport.httpClientFor(kv.members().get(0));
-            http.send("POST", "/v3/lease/grant", "{\"ID\":7,\"TTL\":600}");
-            http.send("POST", "/v3/kv/put", "{\"key\":\"eA==\",\"lease\":7}");
             AdapterSupport.enableAuthentication(http);
             GrpcTestClient user = callerKind.equals("anonymous")
                     ? calls
@@ -108,11 +91,11 @@ class DeniedRpcsTest {
                 boolean isFiltered = callerKind.equals("limited") && rpc.name().startsWith("envoy.");
                 if (!isFiltered
                         && !rpc.name()
-                                .matches("(etcdserverpb|v3lockpb|v3electionpb|grpc)\\..*|" + NACOS + "|"
+                                .matches("(etcdserverpb|v3lockpb|v3electionpb|fairlead|grpc)\\..*|" + NACOS + "|"
                                         + NACOS_STREAM)) {
                     try (TestMember.Stream<Message, Message> stream =
                             user.openBidiStream(rpc.name(), rpc.request(), rpc.response())) {
-                        stream.send(STORE_REQUESTS.getOrDefault(rpc.name(), rpc.request()));
+                        stream.send(rpc.request());
                         assertThat(stream.awaitFirstResponseOrStatus().toString())
                                 .as(rpc.name())
                                 .contains(rejection);

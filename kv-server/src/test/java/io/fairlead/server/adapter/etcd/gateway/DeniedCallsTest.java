@@ -13,6 +13,7 @@ import com.google.protobuf.Descriptors.ServiceDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AuthEnableRequest;
 import io.fairlead.kv.proto.AuthEnableResponse;
@@ -36,6 +37,9 @@ import io.fairlead.kv.proto.ResignRequest;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchRequest;
+import io.fairlead.kv.remote.StoreRead;
+import io.fairlead.kv.remote.StoreRenewal;
+import io.fairlead.kv.remote.StoreWrite;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
@@ -119,6 +123,17 @@ class DeniedCallsTest {
             entry(
                     "v3electionpb.Election/Resign",
                     ResignRequest.newBuilder().setLeader(LEADER).build()),
+            entry(
+                    "fairlead.store.Store/Read",
+                    StoreRead.newBuilder().setKey(utf8("x")).build()),
+            entry(
+                    "fairlead.store.Store/Renew",
+                    StoreRenewal.newBuilder().setLease(LEASE).build()),
+            entry(
+                    "fairlead.store.Store/Write",
+                    StoreWrite.newBuilder()
+                            .setAdd(AddRequest.newBuilder().setKey(utf8("x")))
+                            .build()),
             entry("etcdserverpb.Maintenance/Alarm", AlarmRequest.getDefaultInstance()),
             entry(
                     "etcdserverpb.Lease/LeaseGrant",
@@ -202,6 +217,7 @@ class DeniedCallsTest {
             RangeRequest.getDefaultInstance(),
             LockRequest.getDefaultInstance(),
             LeaderRequest.getDefaultInstance(),
+            StoreRead.getDefaultInstance(),
             HealthCheckRequest.getDefaultInstance(),
             ServerReflectionRequest.getDefaultInstance()
         }) {
