@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,7 +78,7 @@ public final class Quota implements AutoCloseable {
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private volatile long checkAtBytes;
     private volatile long limit;
-    private volatile LongSupplier allowedGrowth = () -> UNLIMITED;
+    private volatile LongUnaryOperator allowedGrowth = size -> UNLIMITED;
     private Worker.@Nullable Timer nextCheck;
     private boolean isReclaiming;
 
@@ -107,8 +107,8 @@ public final class Quota implements AutoCloseable {
         requestUsageCheck();
     }
 
-    /** Lowers the quota whenever the store may grow only by fewer bytes, such as for lack of disk space. */
-    public void limitGrowth(LongSupplier allowedBytes) {
+    /** Lowers the quota to the size of the store plus the growth that a function of that size allows. */
+    public void limitGrowth(LongUnaryOperator allowedBytes) {
         allowedGrowth = allowedBytes;
         requestUsageCheck();
     }
@@ -264,7 +264,8 @@ public final class Quota implements AutoCloseable {
             used.set(usedBytes);
             if (compaction != null && !compaction.isWorking()) {
                 // A limit that rose with each step would let fast writers outrun the compaction.
-                limit = Math.min(isReclaiming ? limit : configuredLimit, usedBytes + allowedGrowth.getAsLong());
+                limit = Math.min(
+                        isReclaiming ? limit : configuredLimit, usedBytes + allowedGrowth.applyAsLong(usedBytes));
                 compaction.setQuota(limit);
             }
             checkAtBytes = usedBytes + limit / CHECKS_PER_QUOTA;

@@ -17,10 +17,13 @@ final class DiskSpace {
     private static final long WRITE_BUFFER_BYTES = 16 << 20;
 
     /**
-     * History is compacted at 80% of what the store may have beyond its live data. With this divisor, that is a fifth of
+     * History is compacted at 80% of what the store may have beyond its live data. With this divisor, that is up to a fifth of
      * the space that live data leaves, and RocksDB has the rest to rewrite its files.
      */
     private static final int SPACE_PER_GROWTH_BYTE = 16;
+
+    /** RocksDB rewrites a store of up to this size at once. Without space for that, even a removal frees nothing. */
+    private static final long MAX_REWRITTEN_BYTES = 256 << 20;
 
     private final Path directory;
     private volatile long logBytes = MIN_LOG_BYTES;
@@ -38,8 +41,9 @@ final class DiskSpace {
     }
 
     /** Measures by how much the store may grow before it must measure again, or compact. */
-    long allowedGrowthBytes() {
-        return Math.max(0, measureFreeBytes() - reservedBytes()) / SPACE_PER_GROWTH_BYTE;
+    long allowedGrowthBytes(long storeBytes) {
+        long spare = measureFreeBytes() - reservedBytes() - Math.min(storeBytes, MAX_REWRITTEN_BYTES);
+        return Math.max(0, spare) / SPACE_PER_GROWTH_BYTE;
     }
 
     /** Keeps removals and locks working when nothing can be added. */

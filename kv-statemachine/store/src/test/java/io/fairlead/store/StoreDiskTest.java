@@ -70,7 +70,7 @@ class StoreDiskTest {
     @Test
     void history_is_kept_while_there_is_space() {
         try (FairleadStore store = open()) {
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 100; i++) {
                 store.map("m", Codec.BYTES).put("k", value);
             }
             assertThat(store.metrics()).containsEntry("store.compacted_revision", 0L);
@@ -87,9 +87,9 @@ class StoreDiskTest {
             assertThat(full).hasMessageContaining("disk");
             assertThat(full.reason()).isEqualTo(Reason.NO_SPACE);
             store.lock("cleanup").close();
-            assertThat(map.removePrefix("")).isGreaterThan(500);
-            IntStream.range(0, 300).forEach(i -> map.put("k" + i, value));
-            assertThat(map.size()).isEqualTo(300);
+            assertThat(map.removePrefix("")).isGreaterThan(300);
+            IntStream.range(0, 100).forEach(i -> map.put("k" + i, value));
+            assertThat(map.size()).isEqualTo(100);
         }
     }
 
