@@ -294,6 +294,7 @@ abstract class StoreContract {
     }
 
     @Test
+    @SuppressWarnings("LockNotBeforeTry") // The order of the calls is what is tested.
     void reentrant_lock_belongs_to_its_thread() throws Exception {
         ReentrantFencedLock lock = first.reentrantLock(name);
         Thread.currentThread().interrupt();
