@@ -22,4 +22,6 @@ esac
 # Huge pages save a tenth or more of the CPU time in a virtual machine, and cost about 20 MiB.
 if [ "$heap" -ge 256 ] && grep -qsE '\[(always|madvise)]' /sys/kernel/mm/transparent_hugepage/enabled; then
   options="-XX:+UseTransparentHugePages $options"
+  # G1's hot card cache would take two huge pages. Java 21 has removed it, because it does not pay off.
+  [ "$version" -ge 21 ] || options="-XX:G1ConcRSLogCacheSize=0 $options"
 fi
