@@ -42,7 +42,10 @@ class EtcdctlTest {
 
             Transcript actual = recorded.replay(cluster.clientUrl(0).replace("http://", ""), directory);
 
-            assertThat(actual.toString()).isEqualTo(recorded.toString());
+            // Step by step, so that a failure shows the first difference instead of two whole transcripts.
+            for (int i = 0; i < recorded.steps().size(); i++) {
+                assertThat(actual.steps().get(i)).isEqualTo(recorded.steps().get(i));
+            }
         }
     }
 

@@ -16,9 +16,11 @@ import java.util.regex.Pattern;
 record Transcript(List<Step> steps) {
     private static final Pattern IDS_IN_JSON = Pattern.compile("\"(cluster_id|member_id|raft_term)\":\\d+");
     private static final Pattern IDS_IN_FIELDS = Pattern.compile("\"(ClusterID|MemberID|RaftTerm)\" : \\d+");
-    private static final Pattern LEASE_ID = Pattern.compile("^[0-9a-f]{12,16}$|(?<=lease |/)[0-9a-f]{12,16}\\b");
+    private static final Pattern LEASE_ID = Pattern.compile("^[0-9a-f]{12,16}$|(?<=lease |/)[0-9a-f]{8,16}\\b");
     private static final Pattern REMAINING = Pattern.compile("remaining\\(\\d+s\\)");
-    private static final Pattern MEMBER_ID = Pattern.compile("\\b[0-9a-f]{15,16}\\b");
+    /** A random ID, which etcdctl prints without leading zeros, in a comma-separated row. */
+    private static final Pattern MEMBER_ID = Pattern.compile("(?<=^|ADDRESS, )[0-9a-f]{1,16}(?=, )");
+
     private static final Pattern ADDRESS = Pattern.compile("(http://)?127\\.0\\.0\\.1:\\d+");
     private static final Pattern TOOK = Pattern.compile("took = \\S+");
     private static final Pattern STATUS =
