@@ -43,14 +43,14 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
     private static final int MAX_HEADER_BYTES = 32 << 10;
 
     /** The status is known by then, and the body may be endless. */
-    private static final long BODY_MILLIS = 250;
+    static final long BODY_MILLIS = 250;
 
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
     private static final List<String> ONLY_FOR_ITS_HOST =
             List.of("Host", "Authorization", "Cookie", "Proxy-Authorization");
 
     private final CompletableFuture<Response> result;
-    private final boolean readsBody;
+    private final long bodyMillis;
     private final ByteArrayOutputStream body = new ByteArrayOutputStream(0);
     private @Nullable Response head;
 
@@ -133,8 +133,8 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    /** A response; {@code location} and {@code body} may be empty. */
-    record Response(int status, String location, String body) {
+    /** A response; the headers and the body may be empty. */
+    record Response(int status, String location, String retryAfter, String body) {
         ProbeResult toResult() {
             CheckStatus meaning = status >= 200 && status <= 299
                     ? CheckStatus.PASSING
@@ -143,18 +143,18 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
         }
     }
 
-    private HttpProbe(CompletableFuture<Response> result, boolean readsBody) {
+    private HttpProbe(CompletableFuture<Response> result, long bodyMillis) {
         this.result = result;
-        this.readsBody = readsBody;
+        this.bodyMillis = bodyMillis;
     }
 
-    /** Returns the response, with the beginning of its body if {@code readsBody}. */
-    static CompletionStage<Response> send(Channel channel, Request request, boolean readsBody, long deadlineNanos) {
+    /** Returns the response, with the beginning of its body that arrives within {@code bodyMillis}. */
+    static CompletionStage<Response> send(Channel channel, Request request, long bodyMillis, long deadlineNanos) {
         CompletableFuture<Response> result = ProbeConnector.resultOf(channel, deadlineNanos);
         try {
             ChannelHandler codec =
                     new HttpClientCodec(new HttpDecoderConfig().setMaxHeaderSize(MAX_HEADER_BYTES), false, false);
-            channel.pipeline().addLast(codec, new HttpProbe(result, readsBody));
+            channel.pipeline().addLast(codec, new HttpProbe(result, bodyMillis));
             var unused = channel.writeAndFlush(request.toMessage()).addListener(sent -> {
                 if (!sent.isSuccess()) {
                     result.completeExceptionally(sent.cause());
@@ -173,9 +173,13 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
             return;
         }
         if (message instanceof HttpResponse response && response.status().code() >= 200 && head == null) {
-            head = new Response(response.status().code(), response.headers().get("Location", ""), "");
-            if (readsBody) {
-                var unused = context.executor().schedule(() -> finish(), BODY_MILLIS, TimeUnit.MILLISECONDS);
+            head = new Response(
+                    response.status().code(),
+                    response.headers().get("Location", ""),
+                    response.headers().get("Retry-After", ""),
+                    "");
+            if (bodyMillis > 0) {
+                var unused = context.executor().schedule(() -> finish(), bodyMillis, TimeUnit.MILLISECONDS);
             } else {
                 finish();
             }
@@ -192,7 +196,7 @@ final class HttpProbe extends SimpleChannelInboundHandler<HttpObject> {
 
     private void finish() {
         if (head != null) {
-            result.complete(new Response(head.status, head.location, body.toString(UTF_8)));
+            result.complete(new Response(head.status, head.location, head.retryAfter, body.toString(UTF_8)));
         }
     }
 

@@ -20,7 +20,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Probes over the network. A host name is resolved once for each connection, and the address that the filter has
@@ -30,27 +29,22 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> one calls it; the connections run on its own event loops.
  */
 final class NetworkProbe implements InstanceProbe {
-    private static final long MEMBERS_NANOS = TimeUnit.SECONDS.toNanos(5);
-    private static final long STALE_MEMBERS_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final int MAX_REDIRECTS = 10;
     private static final int MAX_ADDRESSES = 4;
 
     private final ProbeAddressFilter filter;
-    private final Function<HostResolver, CompletableFuture<MemberAddresses>> members;
+    private final MemberAddressCache members;
     private final HostResolver resolver;
     private final ProbeConnector connector = new ProbeConnector();
     private final int capacity = RegistryLimits.probeCapacity();
-    private @Nullable CompletableFuture<MemberAddresses> latestMembers;
-    private @Nullable CompletableFuture<MemberAddresses> knownMembers;
-    private long membersNanos;
 
     NetworkProbe(
             ProbeAddressFilter filter,
             Function<HostResolver, CompletableFuture<MemberAddresses>> members,
             HostResolver.Lookup lookup) {
         this.filter = filter;
-        this.members = members;
         this.resolver = new HostResolver(lookup);
+        this.members = new MemberAddressCache(() -> members.apply(resolver));
     }
 
     @Override
@@ -60,20 +54,7 @@ final class NetworkProbe implements InstanceProbe {
 
     @Override
     public CompletionStage<ProbeResult> probe(Instance instance, CheckSpec check) {
-        return memberAddresses().thenCompose(known -> new Attempt(instance, check, known).run());
-    }
-
-    /** The previous addresses are used while they are resolved again, unless they are old. */
-    private CompletableFuture<MemberAddresses> memberAddresses() {
-        long now = System.nanoTime();
-        if (latestMembers == null
-                || latestMembers.isCompletedExceptionally()
-                || (latestMembers.isDone() && now - membersNanos > MEMBERS_NANOS)) {
-            knownMembers = now - membersNanos > STALE_MEMBERS_NANOS ? null : latestMembers;
-            membersNanos = now;
-            latestMembers = members.apply(resolver);
-        }
-        return knownMembers == null || latestMembers.isDone() ? latestMembers : knownMembers;
+        return members.get().thenCompose(known -> new Attempt(instance, check, known).run());
     }
 
     /** One probe, with its redirects. */
@@ -223,7 +204,7 @@ final class NetworkProbe implements InstanceProbe {
                         // Otherwise any client could read pages that only the members can reach.
                         boolean readsBody = channel.remoteAddress() instanceof InetSocketAddress remote
                                 && filter.isListed(remote.getAddress());
-                        return HttpProbe.send(channel, request, readsBody, deadlineNanos);
+                        return HttpProbe.send(channel, request, readsBody ? HttpProbe.BODY_MILLIS : 0, deadlineNanos);
                     })
                     .thenCompose(response -> {
                         HttpProbe.Request next = check.disableRedirects() ? null : request.redirectedBy(response);

@@ -41,11 +41,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 
 /** Opens the connections of probes. <b>Threads:</b> any; the stages complete on the connection's event loop. */
 final class ProbeConnector implements AutoCloseable {
-    private static final String TIMED_OUT = "timed out";
+    static final String TIMED_OUT = "timed out";
 
     /** The default cache has 20,480 sessions, each with its certificates. */
     private static final int TLS_SESSIONS = 1_024;
@@ -106,12 +107,20 @@ final class ProbeConnector implements AutoCloseable {
     /** Completes a TLS handshake, or closes the connection. Certificates are verified with the JVM's trust store. */
     CompletionStage<Channel> secure(
             Channel channel, String serverName, boolean skipsVerification, boolean isHttp2, long deadlineNanos) {
+        return secure(
+                channel,
+                serverName,
+                () -> contexts.computeIfAbsent(new TlsOptions(skipsVerification, isHttp2), ProbeConnector::newContext),
+                deadlineNanos);
+    }
+
+    /** Completes a TLS handshake with the given settings, or closes the connection. */
+    static CompletionStage<Channel> secure(
+            Channel channel, String serverName, Supplier<SslContext> context, long deadlineNanos) {
         CompletableFuture<Channel> secured = new CompletableFuture<>();
         try {
             int port = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getPort() : 0;
-            SslHandler tls = contexts.computeIfAbsent(
-                            new TlsOptions(skipsVerification, isHttp2), ProbeConnector::newContext)
-                    .newHandler(channel.alloc(), serverName, port);
+            SslHandler tls = context.get().newHandler(channel.alloc(), serverName, port);
             tls.setHandshakeTimeoutMillis(
                     Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime())));
             tls.setCloseNotifyFlushTimeoutMillis(100);
