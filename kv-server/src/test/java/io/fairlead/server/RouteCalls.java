@@ -30,6 +30,7 @@ final class RouteCalls {
     private static final Map<String, String> QUERIES = Map.ofEntries(
             Map.entry("GET /config/v1/export", ""),
             Map.entry("GET /config/v1/quotas", ""),
+            Map.entry("GET /config/v1/webhooks", "?namespace=public"),
             Map.entry("DELETE /auth/v1/roles/{role}/grants", "?type=service&name=NAME"),
             Map.entry("DELETE /auth/v1/groups", "?group=staff&role=NAME"),
             Map.entry("PUT /config/v1/protection", ""),

@@ -34,6 +34,7 @@ class TeamRoutesTest {
     private static final String FOR_OPERATORS =
             "(GET|POST|PUT|DELETE) /auth/v1/(anonymous|groups|external-users|users).*"
                     + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
+                    + "|.* /config/v1/webhook.*"
                     + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
                     + "|.*/v[13]/auth/(user|role|permission).*|(PUT|DELETE) /config/v1/(protection|quotas/.*)";
 

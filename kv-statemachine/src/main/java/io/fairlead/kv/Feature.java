@@ -113,6 +113,9 @@ public enum Feature {
     CHANGE_REQUESTS(3),
     /** Nacos' {@code lastRefTime} counts from a stored time. {@code RefTimes} handles lower feature levels. */
     NACOS_EPOCH(4),
+
+    /** Enables webhooks, which a leader of an earlier release would not deliver. */
+    WEBHOOKS(4),
     /** An override records that it was set through Nacos. At lower levels, it is retained as long as any other. */
     SHORT_LIVED_OVERRIDES(4),
     /**

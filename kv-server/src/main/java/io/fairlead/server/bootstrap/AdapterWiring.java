@@ -16,6 +16,7 @@ import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.healthcheck.FilteredHttpClient;
 import io.fairlead.server.service.healthcheck.InstanceProbe;
 import io.fairlead.server.service.healthcheck.MemberPorts;
 import io.fairlead.server.service.healthcheck.ProbeAddressFilter;
@@ -70,6 +71,12 @@ final class AdapterWiring {
         startup.addBackgroundTask(stats::close);
         PeerFanOut peers = new PeerFanOut(consensus.members(), config.self().id(), peerHandler, peerTls);
         CompletableFuture<Set<Integer>> ownPorts = new CompletableFuture<>();
+        ProbeAddressFilter addressFilter =
+                ProbeAddressFilter.allowing(config.rules().checkedNetworks());
+        MemberPorts memberPorts =
+                new MemberPorts(peers, peerHandler, config.self().id(), ownPorts);
+        FilteredHttpClient outbound = new FilteredHttpClient(addressFilter, memberPorts);
+        startup.addBackgroundTask(outbound::close);
         RegistryServices registryServices = new RegistryServices(
                 replica,
                 workers,
@@ -79,8 +86,8 @@ final class AdapterWiring {
                 config.registry(),
                 storeServices.selfPreservation(),
                 InstanceProbe.network(
-                        ProbeAddressFilter.allowing(config.rules().checkedNetworks()),
-                        new MemberPorts(peers, peerHandler, config.self().id(), ownPorts),
+                        addressFilter,
+                        memberPorts,
                         AdapterContext.optionsOf(config).isOn(Setting.REGISTRY_PROBE_SILENT_INSTANCES)),
                 probeStatistics);
         startup.addBackgroundTask(registryServices::close);
@@ -102,6 +109,7 @@ final class AdapterWiring {
                     clock,
                     peers,
                     peerHandler,
+                    outbound,
                     stats,
                     metrics,
                     routes.of(module.protocol()),

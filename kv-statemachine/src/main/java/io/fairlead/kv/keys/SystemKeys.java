@@ -52,6 +52,12 @@ public final class SystemKeys {
     public static final String REVIEW_PROTECTIONS = REVIEW_ROOT + "protected/";
     public static final String REVIEW_REQUESTS = REVIEW_ROOT + "requests/";
 
+    public static final String WEBHOOKS_ROOT = ROOT + "webhooks/";
+    public static final String WEBHOOK_CURSOR = WEBHOOKS_ROOT + "cursor";
+    public static final String WEBHOOK_HOSTS = WEBHOOKS_ROOT + "hosts/";
+    public static final String WEBHOOK_SETTINGS = WEBHOOKS_ROOT + "settings/";
+    public static final String WEBHOOK_STATE = WEBHOOKS_ROOT + "state/";
+
     public static final String ZOOKEEPER_ROOT = ROOT + "zookeeper/";
     public static final String ZOOKEEPER_CHILD_COUNTS = ZOOKEEPER_ROOT + "children";
     public static final String ZOOKEEPER_NODES = ZOOKEEPER_ROOT + "tree";

@@ -20,6 +20,7 @@ import io.fairlead.server.service.environment.NamespaceStore;
 import io.fairlead.server.service.release.ReleaseService;
 import io.fairlead.server.service.review.ChangeRequests;
 import io.fairlead.server.service.sso.SsoOption;
+import io.fairlead.server.service.webhook.WebhookLimits;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -49,6 +50,7 @@ public final class RestModule implements AdapterModule {
                                 TrustedProxiesOption.OPTION,
                                 MAX_STALENESS,
                                 TOKEN_MAX_STALENESS,
+                                WebhookRoutes.CONSOLE_URL,
                                 SessionRoutes.TTL,
                                 SessionCookie.DOMAIN),
                         Stream.of(SsoOption.values()))
@@ -59,6 +61,7 @@ public final class RestModule implements AdapterModule {
     public void validate(OptionValues values, List<String> problems) {
         TrustedProxiesOption.validate(values, problems);
         SessionRoutes.validate(values, problems);
+        WebhookRoutes.validate(values, problems);
         Duration tokenAge = values.duration(TOKEN_MAX_STALENESS);
         if (!tokenAge.isZero() && tokenAge.toSeconds() < 3) {
             problems.add("--api-token-max-staleness must be at least 3s, or 0 for no limit");
@@ -68,7 +71,7 @@ public final class RestModule implements AdapterModule {
 
     @Override
     public List<LimitGroup> limits() {
-        return List.of(RestLimits.GROUP);
+        return List.of(RestLimits.GROUP, WebhookLimits.GROUP);
     }
 
     @Override
@@ -92,6 +95,7 @@ public final class RestModule implements AdapterModule {
                         context.replica().memory())
                 .addTo(routes);
         new QuotaRoutes(context.replica()).addTo(routes);
+        new WebhookRoutes(context).addTo(routes);
         new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
         new ChangeRequestRoutes(
                         new ChangeRequests(context.replica(), context.configCenter(), releases), context.replica())

@@ -12,6 +12,7 @@ import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.service.configcenter.ConfigCenter;
+import io.fairlead.server.service.healthcheck.FilteredHttpClient;
 import io.fairlead.server.service.registry.Registry;
 import io.fairlead.server.service.secrets.KeyFile;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -31,6 +32,7 @@ import java.time.Clock;
  * @param clock the wall clock
  * @param peers sends requests to all members
  * @param peerHandler responds to such requests
+ * @param outbound sends requests to URLs that users have chosen
  * @param stats this member's statistics
  * @param metrics receives metrics, which {@code /metrics} serves
  * @param routes receives HTTP routes, which all client ports serve
@@ -49,6 +51,7 @@ public record AdapterContext(
         Clock clock,
         PeerFanOut peers,
         PeerHttpHandler peerHandler,
+        FilteredHttpClient outbound,
         MemberStats stats,
         PrometheusRegistry metrics,
         WebRoutes routes,

@@ -41,6 +41,8 @@ tags:
     description: A canary (gray) release gives a new version of a document to selected clients only.
   - name: Change requests
     description: Drafts, their review, and namespaces that require approval by a second person.
+  - name: Webhooks
+    description: Send the events of a namespace to a URL. Requires an `admin` grant on it, and feature level 4.
   - name: Cluster diagnostics
     description: Inspect the members of the cluster.
   - name: Access control
@@ -706,6 +708,88 @@ paths:
         '413':
           description: The release has more than 1000 changes or exceeds the request size limit.
           content: {application/json: {schema: {$ref: '#/components/schemas/Problem'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/webhooks:
+    parameters:
+      - $ref: '#/components/parameters/requestNamespace'
+    get:
+      tags: [Webhooks]
+      summary: List webhooks and allowed hosts
+      operationId: listWebhooks
+      responses:
+        '200':
+          description: The webhooks that the caller administers.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Webhooks'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/webhooks/{webhook}:
+    parameters:
+      - $ref: '#/components/parameters/webhook'
+      - $ref: '#/components/parameters/namespace'
+    put:
+      tags: [Webhooks]
+      summary: Create or change a webhook
+      operationId: setWebhook
+      description: Pending events stay, and are tried again at once.
+      requestBody:
+        required: true
+        description: An absent field keeps its value.
+        content: {application/json: {schema: {$ref: '#/components/schemas/WebhookSettings'}}}
+      responses:
+        '200':
+          description: The webhook was changed.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Webhook'}}}
+        '201':
+          description: The webhook was created.
+          content: {application/json: {schema: {$ref: '#/components/schemas/Webhook'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Webhooks]
+      summary: Remove a webhook
+      operationId: removeWebhook
+      responses:
+        '204':
+          description: It was removed with its pending events.
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/webhooks/{webhook}/test:
+    parameters:
+      - $ref: '#/components/parameters/webhook'
+      - $ref: '#/components/parameters/namespace'
+    post:
+      tags: [Webhooks]
+      summary: Send a test event
+      operationId: testWebhook
+      description: This member sends `webhook.test` once, outside the queue.
+      responses:
+        '200':
+          description: The result, also of a failed attempt.
+          content: {application/json: {schema: {$ref: '#/components/schemas/WebhookTestResult'}}}
+        default:
+          $ref: '#/components/responses/Problem'
+  /config/v1/webhook-hosts/{host}:
+    parameters:
+      - $ref: '#/components/parameters/webhookHost'
+    put:
+      tags: [Webhooks]
+      summary: Allow a host for webhooks
+      operationId: allowWebhookHost
+      description: Requires the `root` role.
+      responses:
+        '204':
+          description: The host is allowed.
+        default:
+          $ref: '#/components/responses/Problem'
+    delete:
+      tags: [Webhooks]
+      summary: Remove an allowed host
+      operationId: disallowWebhookHost
+      description: Requires the `root` role.
+      responses:
+        '204':
+          description: The entry was removed.
         default:
           $ref: '#/components/responses/Problem'
   /config/v1/quotas:
@@ -2514,6 +2598,18 @@ components:
       required: true
       description: 'The ID of the change request.'
       schema: {type: integer, format: int64}
+    webhook:
+      name: webhook
+      in: path
+      required: true
+      description: 'The name of the webhook.'
+      schema: {type: string}
+    webhookHost:
+      name: host
+      in: path
+      required: true
+      description: 'A name, `*.DOMAIN`, `*` or an IP address, with an optional `:PORT`.'
+      schema: {type: string}
     requestNamespace:
       name: namespace
       in: query
@@ -3595,6 +3691,54 @@ components:
       properties:
         namespace: {type: string, description: 'The namespace.'}
         protected: {type: boolean, description: 'Whether changes need an approved change request.'}
+    Webhooks:
+      type: object
+      description: Webhooks and the hosts that they may call.
+      required: [webhooks, allowedHosts]
+      properties:
+        webhooks: {type: array, items: {$ref: '#/components/schemas/Webhook'}, description: 'By namespace and name.'}
+        allowedHosts: {type: array, items: {type: string}, description: 'The same for all namespaces.'}
+    WebhookSettings:
+      type: object
+      description: The settings of a webhook.
+      properties:
+        url: {type: string, description: 'Required for a new webhook. A user and password in it are sent with HTTP Basic authentication.'}
+        format: {type: string, description: '`auto` (default), `json`, `slack`, `mattermost`, `teams`, `discord`, `google-chat`, `dingtalk`, `feishu` or `wecom`.'}
+        events: {type: array, items: {type: string}, description: 'Event types, or `request`, `document` and `service` for all of theirs. Default: all.'}
+        secret: {type: string, description: '`whsec_` and 24 to 64 bytes in base64. Default: generated.'}
+        rotateSecret: {type: boolean, description: 'Generates another secret.'}
+        botSecret: {type: string, description: 'The secret of a DingTalk or Feishu bot. Empty removes it.'}
+        ca: {type: string, description: 'The only CAs to trust, in PEM. Empty for those of the JVM.'}
+        known: {type: integer, format: int64, description: 'The expected `revision`; 0 if the webhook must not exist.'}
+    Webhook:
+      type: object
+      description: A webhook and the state of its deliveries.
+      required: [namespace, name, receiver, format, events, hasCa, hasBotSecret, updatedBy, revision, state, error, pending, delivered, dropped, lastDeliveryMillis, failingSinceMillis]
+      properties:
+        namespace: {type: string, description: 'The namespace.'}
+        name: {type: string, description: 'The name.'}
+        receiver: {type: string, description: 'The scheme, host and port of the URL.'}
+        format: {type: string, description: 'The chosen or detected format.'}
+        events: {type: array, items: {type: string}, description: 'The event types.'}
+        secret: {type: string, description: 'Only in the response that has generated it.'}
+        hasCa: {type: boolean, description: 'Whether it has a CA.'}
+        hasBotSecret: {type: boolean, description: 'Whether it has a bot secret.'}
+        updatedBy: {type: string, description: 'Who last changed it.'}
+        revision: {type: integer, format: int64, description: 'The revision of that change.'}
+        state: {type: string, description: '`new`, `ok`, `failing`, or `blocked` if its host is no longer allowed.'}
+        error: {type: string, description: 'Why it is failing or blocked.'}
+        pending: {type: integer, format: int64, description: 'The number of queued events.'}
+        delivered: {type: integer, format: int64, description: 'The number of acknowledged events.'}
+        dropped: {type: integer, format: int64, description: 'The number of events that exceeded a limit.'}
+        lastDeliveryMillis: {type: integer, format: int64, description: 'In Unix time, or 0.'}
+        failingSinceMillis: {type: integer, format: int64, description: 'In Unix time, or 0.'}
+    WebhookTestResult:
+      type: object
+      description: The result of a test event.
+      required: [delivered, error]
+      properties:
+        delivered: {type: boolean, description: 'Whether it was acknowledged.'}
+        error: {type: string, description: 'Why it was not.'}
     Quotas:
       type: object
       description: The namespaces that have data or a quota.

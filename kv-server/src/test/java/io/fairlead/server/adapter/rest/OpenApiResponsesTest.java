@@ -88,6 +88,12 @@ class OpenApiResponsesTest {
             200 setQuota {'documents':5}
             200 listQuotas
             200 removeQuota
+            204 allowWebhookHost
+            201 setWebhook {'url':'http://127.0.0.1:1/','events':['request.closed']}
+            204 disallowWebhookHost
+            200 testWebhook
+            200 listWebhooks
+            204 removeWebhook
             200 deleteNamespace
             200 protectNamespace
             200 getProtection
