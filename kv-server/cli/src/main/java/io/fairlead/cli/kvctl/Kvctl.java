@@ -49,6 +49,7 @@ import io.fairlead.cli.kvctl.command.TxnCommand;
 import io.fairlead.cli.kvctl.command.UserCommands;
 import io.fairlead.cli.kvctl.command.VersionCommand;
 import io.fairlead.cli.kvctl.command.WatchCommand;
+import io.fairlead.cli.kvctl.command.WebhookCommands;
 import io.fairlead.cli.kvctl.command.ZooKeeperCommands;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.common.LosslessUtf8;
@@ -115,6 +116,7 @@ public final class Kvctl {
             "config",
             "namespace",
             "quota",
+            "webhook",
             "store",
             "zookeeper",
             "downgrade",
@@ -207,6 +209,7 @@ public final class Kvctl {
                         .addSubcommand("canary", new CanaryCommands(session));
             case "namespace" -> new NamespaceCommands(session);
             case "quota" -> new QuotaCommands(session);
+            case "webhook" -> new WebhookCommands(session);
             case "store" -> new StoreCommands(session);
             case "zookeeper" -> new ZooKeeperCommands(session);
             case "token" -> new TokenCommands(session);
