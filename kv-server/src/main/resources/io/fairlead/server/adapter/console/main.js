@@ -21,6 +21,7 @@ const PAGES = {
   requests: { title: () => t('Change requests'), load: () => import('./requests.js') },
   history: { title: () => t('History'), load: () => import('./history.js') },
   quotas: { title: () => t('Quotas'), load: () => import('./quotas.js') },
+  webhooks: { title: () => t('Webhooks'), load: () => import('./webhooks.js') },
   keys: { title: () => t('Keys'), load: () => import('./keys.js'), isGlobal: true },
   cluster: { title: () => t('Cluster'), load: () => import('./cluster.js'), isGlobal: true },
   users: { title: () => t('Access'), load: () => import('./users.js'), isGlobal: true },

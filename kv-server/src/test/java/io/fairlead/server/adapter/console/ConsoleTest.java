@@ -214,6 +214,11 @@ class ConsoleTest {
     }
 
     @Test
+    void webhook_is_set_up_and_shows_the_state_of_its_deliveries() throws Exception {
+        runBrowserScriptOnOneMember("webhooks.js", "done");
+    }
+
+    @Test
     void every_console_string_has_a_chinese_translation() throws IOException {
         String chinese = Files.readString(PAGES.resolve("chinese.js"));
         List<String> missing = new ArrayList<>();
