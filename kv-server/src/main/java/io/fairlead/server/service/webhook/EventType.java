@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a webhook can subscribe to. The names are stored, and the events of one revision are sent in this order. */
+/** What a webhook can subscribe to. The names are stored. */
 public enum EventType {
     REQUEST_WAITING,
     REQUEST_APPROVED,

@@ -159,7 +159,11 @@ class WebhooksTest {
                 .json()
                 .path("id")
                 .asLong();
-        auth.sendAsRoot("POST", "/config/v1/change-requests/" + number + "/approve", "{\"revision\":1}");
+        http.send(
+                "POST",
+                "/config/v1/change-requests/" + number + "/approve",
+                "{\"revision\":1}",
+                AuthFixture.basicAuthHeader("root"));
         auth.sendAsRoot("POST", "/config/v1/change-requests/" + number + "/publish", "{\"revision\":1}");
 
         receiver.awaitEvents("request.waiting", "request.approved", "request.published", "document.changed a");
@@ -198,9 +202,12 @@ class WebhooksTest {
         awaitField("delivered", "3");
 
         long revision = member.replica().revision();
+        register("b", 1);
+        auth.sendAsRoot("PUT", "/config/v1/documents/in-another-namespace", "2");
         double seconds = lastRunSeconds();
         eventually(() -> assertThat(lastRunSeconds()).isGreaterThan(seconds + 1));
-        assertThat(member.replica().revision()).isEqualTo(revision);
+        long lastWrite = read(store -> store.lastChange(List.of(StoreOps.range(SystemKeys.WEBHOOKS_ROOT))));
+        assertThat(lastWrite).isLessThanOrEqualTo(revision);
     }
 
     private static double lastRunSeconds() {
