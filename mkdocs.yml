@@ -117,6 +117,7 @@ nav:
       - Rolling upgrade and rollback: operations/upgrade.md
       - Backup and disaster recovery: operations/backup.md
       - Monitoring and alerts: operations/monitoring.md
+      - Webhooks: operations/webhooks.md
       - Tuning and compaction: operations/tuning.md
       - Failure modes: operations/failure-modes.md
       - Troubleshooting: operations/troubleshooting.md

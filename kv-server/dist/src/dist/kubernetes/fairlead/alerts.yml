@@ -111,6 +111,13 @@ groups:
         annotations:
           summary: "{{ if $labels.service_name }}The service {{ $labels.service_name }} in {{ $labels.service_namespace }}{{ else }}A service{{ end }} has no available instance"
           description: Its callers find no instance, or only instances whose heartbeats have stopped. Run 'kvctl service list --all-namespaces --unhealthy', or open the console.
+      - alert: FairleadWebhookFailing
+        expr: max by (job) (fairlead_webhook_failing_receivers{job="fairlead"}) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: Webhook deliveries have been failing for 30 minutes
+          description: Events are dropped after 24 hours. Run 'kvctl webhook list' for the receiver and the cause.
       - alert: FairleadLeaderJobFailing
         # The last success alone proves nothing: it is old on followers, after an election, and for a long interval.
         expr: fairlead_leader_job_stalled_seconds{job="fairlead"} > 60

@@ -215,6 +215,22 @@ tests:
             exp_annotations:
               summary: The cluster was created empty, but there are backups of another cluster
               description: If that cluster lost its data, restore its newest backup with --initial-backup-file. Otherwise move its backups out of --backup-dir.
+  - name: FairleadWebhookFailing fires across a change of leader
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_webhook_failing_receivers{job="fairlead",instance="n1"}', values: '1x20 0x20'}
+      - {series: 'fairlead_webhook_failing_receivers{job="fairlead",instance="n2"}', values: '0x20 1x14 0x5'}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: FairleadWebhookFailing}
+      - eval_time: 32m
+        alertname: FairleadWebhookFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead}
+            exp_annotations:
+              summary: Webhook deliveries have been failing for 30 minutes
+              description: Events are dropped after 24 hours. Run 'kvctl webhook list' for the receiver and the cause.
+      - {eval_time: 39m, alertname: FairleadWebhookFailing}
+
   - name: FairleadLeaderJobFailing fires only for a job that stays stalled
     interval: 1m
     input_series:
