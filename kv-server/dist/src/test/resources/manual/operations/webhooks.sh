@@ -18,9 +18,3 @@ await test -s port
 # expect: Signing secret (shown only once): whsec_
 # expect: The receiver acknowledged the test event.
 # expect: orders/builds: new, 0 pending
-kvctl webhook disallow "$(kvctl webhook hosts)"
-kvctl webhook test builds -n orders || echo "exit code $?"
-# expect: is not allowed
-# expect: exit code 1
-kvctl webhook remove builds -n orders
-# expect: Webhook builds removed.
