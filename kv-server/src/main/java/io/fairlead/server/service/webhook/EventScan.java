@@ -294,8 +294,9 @@ final class EventScan {
         if (hook.sends(type, revision)) {
             String hash =
                     HexFormat.of().formatHex(Hashes.sha256().digest((hook.salt() + subject).getBytes(UTF_8)), 0, 8);
-            // Within a revision, a request precedes the documents that it publishes.
-            String key = hook.id().queuePrefix(revision) + (type == EventType.DOCUMENT_CHANGED ? "1-" : "0-") + hash;
+            // Within a revision, a request precedes its documents, and losses precede recoveries.
+            boolean isSecond = type == EventType.DOCUMENT_CHANGED || type == EventType.SERVICE_RECOVERED;
+            String key = hook.id().queuePrefix(revision) + (isSecond ? "1-" : "0-") + hash;
             writes.put(key, WebhookRecords.put(key, event.withId("msg_" + revision + "_" + hash)));
         }
         if (!writes.isEmpty()) {

@@ -227,8 +227,8 @@ class WebhooksTest {
         write(StoreOps.put(limit, ByteString.copyFromUtf8("keys=1"), 0));
         publish("x");
         publish("x");
-        register("a", 1);
         deregister("b", 1);
+        register("a", 1);
         compact();
         awaitField("pending", "1");
         write(StoreOps.delete(limit));
