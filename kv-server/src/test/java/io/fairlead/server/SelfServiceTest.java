@@ -174,6 +174,27 @@ class SelfServiceTest {
     }
 
     @Test
+    void two_teams_use_the_same_token_name() {
+        teams.addUser("north", "admin namespace north")
+                .addRole("north-ci", "write namespace north")
+                .addUser("south", "admin namespace south")
+                .addRole("south-ci", "write namespace south");
+        String[] first = token(basicAuthHeader("north"), "{'name':'ci','role':'north-ci'}");
+        JsonNode listed = expect(basicAuthHeader("south"), """
+                201 POST /auth/v1/tokens {'name':'ci','role':'south-ci','token':'0123456789abcdef'}
+                201 POST /auth/v1/tokens {'name':'ci','role':'south-ci','token':'0123456789abcdef'}
+                409 POST /auth/v1/tokens {'name':'ci','role':'south-ci'}
+                200 GET /auth/v1/tokens""").json();
+        assertThat(listed.findValuesAsText("name")).containsExactly("ci");
+        assertThat(expect(teams.rootHeader(), "200 GET /auth/v1/tokens").json().findValuesAsText("name"))
+                .contains("ci", "ci~south");
+        expect(basicAuthHeader("south"), """
+                204 DELETE /auth/v1/tokens/ci
+                404 DELETE /auth/v1/tokens/ci""");
+        expect(first, "200 GET /auth/v1/self");
+    }
+
+    @Test
     void administrator_cannot_approve_what_their_token_wrote() {
         teams.addRole("pipeline", "write namespace orders");
         JsonNode request = expect(

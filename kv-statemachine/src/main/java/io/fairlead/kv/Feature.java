@@ -111,6 +111,8 @@ public enum Feature {
     ENTRY_LEASES(3),
     /** Enables {@link KvCommand.Kind#REVIEWED_WRITE}, and with it change requests and protected namespaces. */
     CHANGE_REQUESTS(3),
+    /** Enables approve grants and pipeline tokens, and each new API token records who has issued it. */
+    APPROVERS(4),
     /** Nacos' {@code lastRefTime} counts from a stored time. {@code RefTimes} handles lower feature levels. */
     NACOS_EPOCH(4),
 

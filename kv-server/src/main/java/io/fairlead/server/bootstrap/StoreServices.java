@@ -29,6 +29,7 @@ import io.fairlead.server.replica.SlowCalls;
 import io.fairlead.server.replica.TokenMonitor;
 import io.fairlead.server.service.backup.BackupScheduler;
 import io.fairlead.server.service.registry.SelfPreservation;
+import io.fairlead.server.service.review.ProtectionMonitor;
 import io.fairlead.server.settings.Setting;
 import io.fairlead.server.tls.TlsPort;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
@@ -109,6 +110,7 @@ public record StoreServices(
         LeaderJobs jobs = new LeaderJobs(replica, jobsWorker, Clock.systemUTC());
         startup.addBackgroundTask(jobs::close);
         startup.addBackgroundTask(new TokenMonitor(replica, jobs, Clock.systemUTC())::close);
+        ProtectionMonitor.start(replica, jobs);
         BackupScheduler backups = new BackupScheduler(
                 config.rules().backups(),
                 config.name(),

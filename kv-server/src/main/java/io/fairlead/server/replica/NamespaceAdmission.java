@@ -3,6 +3,7 @@ package io.fairlead.server.replica;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.limit.DocumentShares;
 import io.fairlead.kv.limit.Limit;
@@ -28,7 +29,9 @@ final class NamespaceAdmission {
     private final KvStore store;
     final DocumentShares shares;
     private final Map<String, Long> configBytesInFlight = new ConcurrentHashMap<>();
-    volatile @Nullable OldVersions oldVersions;
+    volatile ReclaimableSpace finishedRequests = ReclaimableSpace.NONE;
+    volatile ReclaimableSpace oldVersions = ReclaimableSpace.NONE;
+    volatile ReclaimableSpace oldVersionsForReviews = ReclaimableSpace.NONE;
 
     NamespaceAdmission(Replica replica, KvStore store, long storeQuotaBytes) {
         this.replica = replica;
@@ -48,11 +51,13 @@ final class NamespaceAdmission {
         if (inFlightOfFull.isEmpty()) {
             return null;
         }
+        ReclaimableSpace versions = write.kind == KvCommand.Kind.REVIEWED_WRITE ? oldVersionsForReviews : oldVersions;
         // Linearizable, because the client may just have freed space or raised the quota through another member.
         return ServerReads.read(replica, Freshness.LINEARIZABLE, Length.LONG, any -> growth(write.request))
                 .thenCompose(growth -> forEach(
                         growth,
-                        (namespace, added) -> makeSpace(namespace, added, inFlightOfFull.getOrDefault(namespace, 0L))));
+                        (namespace, added) ->
+                                makeSpace(namespace, added, inFlightOfFull.getOrDefault(namespace, 0L), versions)));
     }
 
     /** Counts bytes until a write is done, and returns those of the earlier writes. */
@@ -76,12 +81,17 @@ final class NamespaceAdmission {
         return forEach(growth, (namespace, added) -> {
             checkCounts(namespace, added);
             long missing = missingBytes(namespace, added, 0);
-            OldVersions old = oldVersions;
-            return (missing <= 0 || old == null ? completedFuture(0L) : old.bytes(namespace)).thenAccept(freeable -> {
-                if (missing > freeable) {
-                    refuseBytes(namespace, added);
-                }
-            });
+            if (missing <= 0) {
+                return completedFuture(true);
+            }
+            return finishedRequests
+                    .bytes(namespace)
+                    .thenCombine(oldVersions.bytes(namespace), Long::sum)
+                    .thenAccept(freeable -> {
+                        if (missing > freeable) {
+                            refuseBytes(namespace, added);
+                        }
+                    });
         });
     }
 
@@ -94,17 +104,33 @@ final class NamespaceAdmission {
         return done;
     }
 
-    private CompletionStage<?> makeSpace(String namespace, NamespaceUsage added, long earlierBytes) {
+    private CompletionStage<?> makeSpace(
+            String namespace, NamespaceUsage added, long earlierBytes, ReclaimableSpace versions) {
         checkCounts(namespace, added);
         long configBytes = store.namespaceUsage(namespace).configBytes();
         long missing = missingBytes(namespace, added, stillInFlight(namespace, added, earlierBytes));
-        OldVersions old = oldVersions;
         CompletionStage<?> freed =
-                missing <= 0 || old == null ? completedFuture(true) : old.delete(namespace, configBytes - missing);
+                missing <= 0 ? completedFuture(true) : free(namespace, missing, configBytes - missing, versions);
         return freed.thenRun(() -> {
             if (missingBytes(namespace, added, stillInFlight(namespace, added, earlierBytes)) > 0) {
                 refuseBytes(namespace, added);
             }
+        });
+    }
+
+    /** Deletes finished requests before old versions, and nothing for a write that would still not fit. */
+    private CompletionStage<?> free(String namespace, long missing, long maxBytes, ReclaimableSpace versions) {
+        return finishedRequests.bytes(namespace).thenCompose(texts -> {
+            // Without texts, a measurement is not needed: versions are deleted only if that frees enough.
+            CompletionStage<Boolean> mayFit = texts == 0 || texts >= missing
+                    ? completedFuture(true)
+                    : versions.bytes(namespace).thenApply(old -> texts + old >= missing);
+            return mayFit.thenCompose(fits -> fits
+                    ? finishedRequests
+                            .delete(namespace, maxBytes)
+                            .thenCompose(any -> versions.delete(namespace, maxBytes))
+                            .thenApply(any -> true)
+                    : completedFuture(false));
         });
     }
 
@@ -127,15 +153,16 @@ final class NamespaceAdmission {
     private long missingBytes(String namespace, NamespaceUsage added, long inFlight) {
         Limit quota = store.limits().quotaOfBytes(namespace);
         long bytes = quota == null ? added.configBytes() : added.of(Kind.BYTES);
-        if (bytes <= 0) {
-            return 0;
-        }
-        NamespaceUsage used = store.namespaceUsage(namespace);
-        return bytes
-                + inFlight
-                + (quota == null
-                        ? used.configBytes() - shares.ofNamespace()
-                        : used.of(Kind.BYTES) - quota.max(Kind.BYTES));
+        return bytes <= 0 ? 0 : inFlight + excessBytes(namespace, added);
+    }
+
+    /** Returns the bytes above the quota, or above the default share, after an addition; negative if space is left. */
+    long excessBytes(String namespace, NamespaceUsage added) {
+        Limit quota = store.limits().quotaOfBytes(namespace);
+        NamespaceUsage after = store.namespaceUsage(namespace).plus(added);
+        return quota == null
+                ? after.configBytes() - shares.ofNamespace()
+                : after.of(Kind.BYTES) - quota.max(Kind.BYTES);
     }
 
     /** Leaves it to the state machine if a quota is exceeded only together with writes in flight. */

@@ -128,7 +128,9 @@ final class RequestSummary {
                             ? "revoke"
                             : grant.getPermissions(0).getAdmin()
                                     ? "ADMIN"
-                                    : grant.getPermissions(0).getPermType())
+                                    : grant.getPermissions(0).getApprove()
+                                            ? "APPROVE"
+                                            : grant.getPermissions(0).getPermType())
                     + " " + grant.getGrant() + (grant.getDelegate() ? " (delegated)" : ""));
         } else if (change.hasMapGroup()) {
             add("role " + change.getMapGroup().getRole());
@@ -143,6 +145,9 @@ final class RequestSummary {
             User user = change.getPutUser();
             add("user " + user.getName().toStringUtf8());
             user.getRolesList().forEach(role -> add("role " + role));
+            if (user.getApiToken().getPipeline()) {
+                add("pipeline");
+            }
             if (!user.getApiToken().getUser().isEmpty()) {
                 add("user " + user.getApiToken().getUser());
             }

@@ -126,9 +126,24 @@ public final class WriteAdmission {
         sizes.allowTreeRequests(bytes);
     }
 
-    /** Sets what may be deleted to make space in a full namespace. */
-    public void setOldVersions(OldVersions versions) {
+    /**
+     * Sets the versions that may be deleted to make space in a full namespace.
+     *
+     * @param forReviews those that give way to a change request or a rollback
+     */
+    public void setOldVersions(ReclaimableSpace versions, ReclaimableSpace forReviews) {
         namespaces.oldVersions = versions;
+        namespaces.oldVersionsForReviews = forReviews;
+    }
+
+    /** Sets what is deleted in a full namespace before any old version. */
+    public void setFinishedRequests(ReclaimableSpace texts) {
+        namespaces.finishedRequests = texts;
+    }
+
+    /** Returns by how much a namespace would exceed its byte quota after a write. Needs a thread that allows long reads. */
+    public long missingBytes(String namespace, MessageLite write) {
+        return namespaces.excessBytes(namespace, namespaces.growth(write).getOrDefault(namespace, NamespaceUsage.NONE));
     }
 
     /** Has every put and delete below a prefix checked that a client makes through the etcd API. */

@@ -292,7 +292,7 @@ record AuthService(Replica replica, EtcdResponder responder, Authenticator authe
 
     /** The name of a grant is not a part of etcd's API. */
     private static Permission withoutGrant(Permission permission) {
-        return permission.toBuilder().clearGrant().clearAdmin().build();
+        return permission.toBuilder().clearGrant().clearAdmin().clearApprove().build();
     }
 
     private AuthRoleListResponse roles(Rights viewer, Accounts accounts) {

@@ -56,7 +56,7 @@ final class AccessRoutes {
     private static final List<String> GRANT_FIELDS =
             List.of("type", "namespace", "group", "name", "access", "delegate");
     private static final List<String> TOKEN_FIELDS =
-            List.of("name", "user", "role", "namespace", "group", "ttl", "token");
+            List.of("name", "user", "role", "namespace", "group", "ttl", "token", "pipeline");
     private static final Duration MAX_TTL = Duration.ofDays(100 * 365);
 
     private final Replica replica;
@@ -156,15 +156,19 @@ final class AccessRoutes {
             Grant grant = new Grant(
                     resource(name -> text(body, name).orElse(null)),
                     mayWrite(access),
-                    "admin".equalsIgnoreCase(access));
-            JsonNode delegate = body.path("delegate");
-            if (body.hasNonNull("delegate") && !delegate.isBoolean()) {
-                throw new WebException(400, "'delegate' must be true or false");
-            }
-            return validated(() ->
-                            grants.grant(request.caller(), request.parameter("role"), grant, delegate.asBoolean()))
+                    "admin".equalsIgnoreCase(access),
+                    "approve".equalsIgnoreCase(access));
+            boolean isDelegated = flag(body, "delegate");
+            return validated(() -> grants.grant(request.caller(), request.parameter("role"), grant, isDelegated))
                     .thenApply(done -> respond(200, json(grant)));
         });
+    }
+
+    private static boolean flag(ObjectNode body, String name) {
+        if (body.hasNonNull(name) && !body.get(name).isBoolean()) {
+            throw new WebException(400, "'" + name + "' must be true or false");
+        }
+        return body.path(name).asBoolean();
     }
 
     private CompletionStage<WebResponse> revokeGrant(WebRequest request) {
@@ -186,8 +190,10 @@ final class AccessRoutes {
     private static boolean mayWrite(@Nullable String access) {
         return switch (String.valueOf(access).toLowerCase(Locale.ROOT)) {
             case "read" -> false;
-            case "write", "readwrite", "admin" -> true;
-            default -> throw new WebException(400, "'access' must be read or write, or admin for a namespace");
+            case "write", "readwrite", "approve", "admin" -> true;
+            default ->
+                throw new WebException(
+                        400, "'access' must be read or write, approve for documents, or admin for a namespace");
         };
     }
 
@@ -197,7 +203,7 @@ final class AccessRoutes {
         for (int i = 0; i < resource.names().size(); i++) {
             json.put(resource.type().fields().get(i), resource.names().get(i));
         }
-        return json.put("access", grant.isAdmin() ? "admin" : grant.mayWrite() ? "write" : "read");
+        return json.put("access", grant.access());
     }
 
     private static JsonNode json(Permission permission) {
@@ -224,6 +230,7 @@ final class AccessRoutes {
                     text(body, "user").orElse(""),
                     text(body, "role").orElse(""),
                     "",
+                    flag(body, "pipeline"),
                     scopeOf(body),
                     now,
                     ttl == null ? null : now.plus(parseTtl(ttl)),
@@ -265,6 +272,9 @@ final class AccessRoutes {
                 .put("created", token.created().toString());
         if (!token.creator().isEmpty()) {
             json.put("creator", token.creator());
+        }
+        if (token.isPipeline()) {
+            json.put("pipeline", true);
         }
         if (!token.scope().isDefault()) {
             json.put("namespace", token.scope().namespace())

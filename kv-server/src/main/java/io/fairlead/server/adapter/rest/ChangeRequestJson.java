@@ -173,6 +173,14 @@ final class ChangeRequestJson {
         if (approval != null) {
             json.set("approval", of(approval));
         }
+        json.put("approvalsNeeded", request.draft().approvalsNeeded())
+                .putArray("approvals")
+                .addAll(request.approvals().stream()
+                        .map(one -> of(one.signature()))
+                        .toList());
+        if (!request.source().isEmpty()) {
+            json.put("source", request.source());
+        }
         if (closing != null) {
             json.set("closing", of(closing.signature()));
         }

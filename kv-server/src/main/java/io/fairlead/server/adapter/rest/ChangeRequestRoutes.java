@@ -46,7 +46,7 @@ final class ChangeRequestRoutes {
                 "namespace",
                 http -> protection
                         .isOn(http.caller(), namespace(http))
-                        .thenApply(isOn -> protectionResponse(http, isOn)));
+                        .thenCompose(isOn -> protectionResponse(http, isOn)));
         add(routes, "PUT", PROTECTION, "namespace", http -> setProtection(http, true));
         add(routes, "DELETE", PROTECTION, "namespace", http -> setProtection(http, false));
         add(routes, "GET", REQUESTS, "namespace state limit before", this::list);
@@ -113,12 +113,16 @@ final class ChangeRequestRoutes {
         if (!RegistryJson.read(http.body()).isEmpty()) {
             throw new WebException(400, "this route takes no body: use PUT or DELETE with ?namespace=NAME");
         }
-        return protection.set(http.caller(), namespace(http), isOn).thenApply(done -> protectionResponse(http, isOn));
+        return protection.set(http.caller(), namespace(http), isOn).thenCompose(done -> protectionResponse(http, isOn));
     }
 
-    private static WebResponse protectionResponse(WebRequest http, boolean isOn) {
-        return RegistryJson.response(
-                RegistryJson.object().put("namespace", namespace(http)).put("protected", isOn));
+    private CompletionStage<WebResponse> protectionResponse(WebRequest http, boolean isOn) {
+        ObjectNode json =
+                RegistryJson.object().put("namespace", namespace(http)).put("protected", isOn);
+        return protection.warnings(http.caller(), namespace(http)).thenApply(warnings -> {
+            warnings.forEach(warning -> json.withArray("warnings").add(warning));
+            return RegistryJson.response(json);
+        });
     }
 
     private CompletionStage<WebResponse> list(WebRequest http) {
@@ -145,7 +149,7 @@ final class ChangeRequestRoutes {
     }
 
     private CompletionStage<WebResponse> create(WebRequest http, ObjectNode body) {
-        RegistryJson.rejectUnknownFields(body, List.of("namespace", "comment", "changes"));
+        RegistryJson.rejectUnknownFields(body, List.of("namespace", "comment", "changes", "source"));
         String namespace = ChangeRequestJson.text(body, "namespace").orElseGet(() -> namespace(http));
         if (!http.query().find("namespace").orElse(namespace).equals(namespace)) {
             throw new WebException(400, "the parameter 'namespace' differs from the field 'namespace'");
@@ -154,6 +158,7 @@ final class ChangeRequestRoutes {
                         http.caller(),
                         namespace,
                         comment(body),
+                        ChangeRequestJson.text(body, "source").orElse(""),
                         ChangeRequestJson.inputs(body, namespace, new ConfigRequest(http).validates()))
                 .thenCompose(created -> respond(created.isNew() ? 201 : 200, http, created.view()));
     }

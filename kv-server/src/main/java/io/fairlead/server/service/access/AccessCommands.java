@@ -29,10 +29,13 @@ record AccessCommands(Replica replica) {
     }
 
     void requireSelfService(String action) {
-        if (!replica.supports(Feature.SELF_SERVICE)) {
+        require(Feature.SELF_SERVICE, action);
+    }
+
+    void require(Feature feature, String action) {
+        if (!replica.supports(feature)) {
             throw RefusedException.of(
-                    KvError.NOT_CAPABLE,
-                    action + " needs feature level " + Feature.SELF_SERVICE.level() + "; upgrade all members");
+                    KvError.NOT_CAPABLE, action + " needs feature level " + feature.level() + "; upgrade all members");
         }
     }
 

@@ -24,12 +24,10 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Creates, lists and revokes API tokens. A personal token is stored as {@code OWNER:NAME}, so that users do not compete
- * for names; its owner knows it as {@code NAME}. <b>Threads:</b> any; nothing blocks.
- */
+/** Creates, lists and revokes API tokens. See {@link TokenNames} for their names. <b>Threads:</b> any; nothing blocks. */
 public final class ApiTokenStore {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@-]{0,127}");
 
@@ -45,7 +43,8 @@ public final class ApiTokenStore {
      * @param name identifies the token
      * @param user the user that the token acts as; empty if it has a role
      * @param role the role that the token has; empty if it acts as a user
-     * @param creator the namespace administrator who created a token with a role; otherwise empty
+     * @param creator who created it; empty for a personal token, and if that was not recorded
+     * @param isPipeline whether the change requests of a token with a role count as its creator's
      * @param scope the scope of Eureka and Consul requests that name none
      * @param created when it was created
      * @param expires when it expires; null if it does not
@@ -56,6 +55,7 @@ public final class ApiTokenStore {
             String user,
             String role,
             String creator,
+            boolean isPipeline,
             RegistryScope scope,
             Instant created,
             @Nullable Instant expires,
@@ -113,20 +113,30 @@ public final class ApiTokenStore {
                     .setNamespace(token.scope().namespace())
                     .setGroup(token.scope().group());
         }
+        Accounts accounts = commands.replica().accounts();
+        User issuing = ApiTokens.findLongLived(caller.token(), accounts);
         if (!rights.isRoot()) {
             commands.requireSelfService("creating a token without the root role");
-            Accounts accounts = commands.replica().accounts();
-            String namesake = (isPersonal ? ApiTokens.USER_PREFIX : personalPrefix(rights.user())) + token.name();
-            if (Delegation.managesToken(rights, accounts.user(namesake), accounts)) {
-                throw RefusedException.of(KvError.USER_EXISTS); // The caller could not tell the two apart.
-            }
-            if (isPersonal) {
-                makePersonal(record, token, rights.user(), ApiTokens.findLongLived(caller.token(), accounts));
-            } else {
-                record.getApiTokenBuilder().setCreator(responsibleUser(rights.user(), accounts));
-            }
+            TokenNames names = new TokenNames(rights, accounts);
+            // The store refuses a name that the caller already uses for any kind of token.
+            record.setName(ByteString.copyFromUtf8(names.find(token.name())
+                    .orElseGet(() ->
+                            isPersonal ? names.personal(token.name()) : names.forRole(token.name(), token.role()))));
         }
-        Token stored = describe(record.build(), rights);
+        if (isPersonal) {
+            makePersonal(record, token, rights.user(), issuing);
+        } else if (commands.replica().supports(Feature.SELF_SERVICE)) {
+            record.getApiTokenBuilder().setCreator(responsibleUser(rights.user(), accounts));
+        }
+        List<String> issuers = issuersOfNewToken(rights.user(), issuing);
+        if (commands.replica().supports(Feature.APPROVERS)) {
+            record.getApiTokenBuilder().addAllIssuers(issuers);
+        }
+        if (token.isPipeline()) {
+            checkPipeline(token, issuers);
+            record.getApiTokenBuilder().setPipeline(true);
+        }
+        Token stored = describe(record.build(), token.name());
         return commands.change(caller, ChangeAccessRequest.newBuilder().setPutUser(record))
                 .thenApply(done -> stored)
                 .exceptionallyCompose(failure -> Failures.unwrap(failure) instanceof RefusedException refused
@@ -135,10 +145,45 @@ public final class ApiTokenStore {
                         : CompletableFuture.failedFuture(failure));
     }
 
+    private void checkPipeline(Token token, List<String> issuers) {
+        if (token.role().isEmpty()) {
+            throw new IllegalArgumentException("a pipeline token needs 'role' (in kvctl, --role)");
+        }
+        commands.require(Feature.APPROVERS, "a pipeline token");
+        if (issuers.isEmpty() || issuers.stream().anyMatch(ApiTokenStore::isRoleToken)) {
+            throw RefusedException.of(
+                    KvError.PERMISSION_DENIED,
+                    "a pipeline token counts as the person who creates it: sign in as a user, with authentication enabled");
+        }
+    }
+
+    /** Keeps only the last token with a role, or tokens that rotate themselves would grow without limit. */
+    private static List<String> issuersOfNewToken(String caller, @Nullable User issuing) {
+        return Stream.concat(
+                        issuersOf(issuing).stream().filter(name -> !isRoleToken(name) || !isRoleToken(caller)),
+                        Stream.of(caller))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns all who may have seen the value of a token when it was created, other than the user that it acts as. */
+    public static List<String> issuersOf(@Nullable User record) {
+        ApiToken token = record == null ? ApiToken.getDefaultInstance() : record.getApiToken();
+        return Stream.concat(token.getIssuersList().stream(), Stream.of(token.getCreator()))
+                .filter(name -> !name.isEmpty() && !name.equals(token.getUser()))
+                .distinct()
+                .toList();
+    }
+
+    /** Returns whether the name of a caller stands for a token with a role. */
+    public static boolean isRoleToken(String caller) {
+        return caller.startsWith(ApiTokens.USER_PREFIX);
+    }
+
     private static void makePersonal(User.Builder record, Token requested, String caller, @Nullable User issuing) {
-        ApiToken.Builder token = record.setName(ByteString.copyFromUtf8(personalPrefix(caller) + requested.name()))
-                .getApiTokenBuilder()
-                .setUser(requested.user().isEmpty() ? caller : requested.user());
+        ApiToken.Builder token =
+                record.getApiTokenBuilder().setUser(requested.user().isEmpty() ? caller : requested.user());
         if (issuing == null) {
             return;
         }
@@ -154,10 +199,6 @@ public final class ApiTokenStore {
             throw new IllegalArgumentException("'ttl' is too long: the token that you are using expires at "
                     + Instant.ofEpochMilli(latest) + "; sign in without a token, or omit 'ttl'");
         }
-    }
-
-    private static String personalPrefix(String owner) {
-        return ApiTokens.USER_PREFIX + owner + ":";
     }
 
     /** Returns the {@link Token#creator} if the name stands for a token that has one, and otherwise the name. */
@@ -184,6 +225,7 @@ public final class ApiTokenStore {
         return requested.name().equals(stored.name())
                 && requested.user().equals(stored.user())
                 && requested.role().equals(stored.role())
+                && requested.isPipeline() == stored.isPipeline()
                 && requested.scope().equals(stored.scope())
                 && (lifetimeMillis(requested) == lifetimeMillis(stored) || Objects.equals(expires, requested.expires()))
                 && (expires == null || expires.isAfter(requested.created()));
@@ -206,16 +248,18 @@ public final class ApiTokenStore {
     }
 
     private Token describe(User record, Rights viewer) {
-        String name = record.getName().toStringUtf8();
-        String own = personalPrefix(viewer.user());
-        boolean isOwn = !viewer.isRoot() && name.startsWith(own);
+        return describe(record, new TokenNames(viewer, commands.replica().accounts()).shown(record));
+    }
+
+    private Token describe(User record, String name) {
         ApiToken token = record.getApiToken();
         long lastUsed = commands.replica().tokenUses().lastUsedMillis(token);
         return new Token(
-                name.substring((isOwn ? own : ApiTokens.USER_PREFIX).length()),
+                name,
                 token.getUser(),
                 record.getRolesCount() == 0 ? "" : record.getRoles(0),
                 token.getCreator(),
+                token.getPipeline(),
                 scopeOf(record),
                 Instant.ofEpochMilli(token.getCreatedMillis()),
                 token.getExpiresMillis() == 0 ? null : Instant.ofEpochMilli(token.getExpiresMillis()),
@@ -234,8 +278,7 @@ public final class ApiTokenStore {
     public CompletionStage<?> revoke(Caller caller, String name) {
         return commands.read(caller, Need.CREDENTIALS, accounts -> {
                     Rights rights = commands.replica().rights(caller);
-                    String own = personalPrefix(rights.user()) + name;
-                    return !rights.isRoot() && accounts.user(own) != null ? own : ApiTokens.USER_PREFIX + name;
+                    return new TokenNames(rights, accounts).find(name).orElse("");
                 })
                 .thenCompose(found -> delete(caller, found));
     }

@@ -1,6 +1,7 @@
 package io.fairlead.server.service.access;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.auth.Accounts;
@@ -40,11 +41,17 @@ public final class Grants {
      * @param resource what it applies to
      * @param mayWrite whether it allows writing as well as reading
      * @param isAdmin whether it also allows managing access to the resource, which must be one namespace
+     * @param approves whether it also allows approving change requests, which other writers then no longer can
      */
-    public record Grant(Resource resource, boolean mayWrite, boolean isAdmin) {
+    public record Grant(Resource resource, boolean mayWrite, boolean isAdmin, boolean approves) {
         /** Creates a grant of read or write access. */
         public Grant(Resource resource, boolean mayWrite) {
-            this(resource, mayWrite, false);
+            this(resource, mayWrite, false, false);
+        }
+
+        /** {@return read, write, approve or admin} Each includes those before it. */
+        public String access() {
+            return isAdmin ? "admin" : approves ? "approve" : mayWrite ? "write" : "read";
         }
     }
 
@@ -82,7 +89,27 @@ public final class Grants {
         if (grant.isAdmin() || isDelegated) {
             commands.requireSelfService("a namespace administrator");
         }
+        if (grant.approves()) {
+            checkApproveGrant(caller, role, resource);
+        }
         return set(caller, role, resource, permissionsOf(grant), isDelegated);
+    }
+
+    private void checkApproveGrant(Caller caller, String name, Resource resource) {
+        if (!List.of(ResourceType.NAMESPACE, ResourceType.GROUP, ResourceType.DOCUMENT)
+                .contains(resource.type())) {
+            throw new IllegalArgumentException("approve access needs the type namespace, group or document");
+        }
+        commands.require(Feature.APPROVERS, "approve access");
+        // The store refuses this for all but root, who would remove the administrators by accident.
+        Role role = commands.replica().accounts().role(name);
+        if (role != null
+                && commands.replica().rights(caller).isRoot()
+                && role.getKeyPermissionList().stream()
+                        .anyMatch(old -> old.getAdmin() && old.getGrant().equals(resource.id()))) {
+            throw new IllegalArgumentException("this would replace the role's admin access, which includes approving;"
+                    + " grant approve to another role, even one without members, or revoke admin first");
+        }
     }
 
     /** Removes a role's grant of exactly this resource. */
@@ -109,6 +136,7 @@ public final class Grants {
                         .setKey(ByteString.copyFrom(range.from()))
                         .setRangeEnd(rangeEnd(range))
                         .setAdmin(grant.isAdmin())
+                        .setApprove(grant.approves())
                         .setGrant(grant.resource().id())
                         .build())
                 .toList();
@@ -163,7 +191,8 @@ public final class Grants {
                     .map(resource -> new Grant(
                             resource,
                             stored.get(0).getPermType() != Permission.Type.READ,
-                            stored.get(0).getAdmin()))
+                            stored.get(0).getAdmin(),
+                            stored.get(0).getApprove()))
                     .filter(grant -> new HashSet<>(stored).equals(new HashSet<>(permissionsOf(grant))));
         } catch (IllegalArgumentException e) {
             return Optional.empty(); // --consul-key-prefix has changed since.

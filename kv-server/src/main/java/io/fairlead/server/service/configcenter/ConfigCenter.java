@@ -179,7 +179,10 @@ public final class ConfigCenter {
                                     base -> base.withDefaultComment("rolled back to version " + number)
                                             .withDetailsIfDeleted(old)
                                             .publish(old.type(), old.content()),
-                                    change -> restoresPrevious(edit, change, number))
+                                    change -> restoresPrevious(edit, change, number)
+                                            .thenCompose(isPrevious -> isPrevious
+                                                    ? documents.commitRollback(edit.caller(), change, number)
+                                                    : documents.commit(edit.caller(), change, false)))
                             .thenApply(change -> new Rollback(change, old.rule() != null));
                 });
     }
@@ -246,25 +249,21 @@ public final class ConfigCenter {
 
     /** Withdraws the gray release, so that all clients get the current version. */
     public CompletionStage<ChangeResult> withdrawGray(EditRequest edit) {
-        return applyEdit(edit, EditContext::withdrawGray, change -> CompletableFuture.completedFuture(true));
+        return applyEdit(edit, EditContext::withdrawGray, change -> documents.commit(edit.caller(), change, true));
     }
 
     private CompletionStage<ChangeResult> applyEdit(
             EditRequest edit, Function<EditContext, ConfigChange> changeFactory) {
-        return applyEdit(edit, changeFactory, change -> CompletableFuture.completedFuture(false));
+        return applyEdit(edit, changeFactory, change -> documents.commit(edit.caller(), change, false));
     }
 
-    /** {@code isExempt} decides whether the change needs no approval in a protected namespace. */
     private CompletionStage<ChangeResult> applyEdit(
             EditRequest edit,
             Function<EditContext, ConfigChange> changeFactory,
-            Function<ConfigChange, CompletionStage<Boolean>> isExempt) {
+            Function<ConfigChange, CompletionStage<Optional<ChangeResult>>> commit) {
         return OptimisticUpdate.run(
                 "the document " + edit.id().name(),
-                attempt -> documents
-                        .prepare(edit, changeFactory)
-                        .thenCompose(change -> isExempt.apply(change)
-                                .thenCompose(exempt -> documents.commit(edit.caller(), change, exempt))));
+                attempt -> documents.prepare(edit, changeFactory).thenCompose(commit));
     }
 
     /** Returns the tracker of which client has which version. Code that serves a version must record it there. */
@@ -396,7 +395,7 @@ public final class ConfigCenter {
                         .findFirst()
                         .orElseThrow(() -> ConfigException.notFound("version " + number + " of " + id.name()
                                 + " not found; the history keeps at most the last " + ConfigChange.KEPT_VERSIONS
-                                + " versions")));
+                                + " versions, and fewer near the quota of the namespace or the store")));
     }
 
     /**

@@ -44,6 +44,11 @@ final class DocumentCodec {
         return decode(value, Document.class);
     }
 
+    /** Decodes a version; null if the value is not one. */
+    static @Nullable DocumentVersion decodeVersion(ByteString value) {
+        return decode(value, DocumentVersion.class);
+    }
+
     /** Decodes the entry of a document; null, after reporting it, if it is malformed. */
     static @Nullable Document readDocument(KeyValue entry) {
         Document document = decodeDocument(entry.getValue());
@@ -64,7 +69,7 @@ final class DocumentCodec {
 
     /** Decodes an entry of a document's history; empty, after reporting it, if it is malformed. */
     static Optional<DocumentVersion> readVersion(DocumentId id, KeyValue entry) {
-        DocumentVersion version = decode(entry.getValue(), DocumentVersion.class);
+        DocumentVersion version = decodeVersion(entry.getValue());
         if (version == null || !ConfigKeys.versionKey(id, version.number()).equals(entry.getKey())) {
             report("document version", entry, "the value is not a version with the number in the key");
             return Optional.empty();

@@ -8,6 +8,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.RestoredRevisions;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.auth.Rights;
+import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.RangeRequest;
@@ -19,12 +20,14 @@ import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.NamespaceQuotas;
 import io.fairlead.server.replica.PagedScan;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
 import io.fairlead.server.replica.ServerReads;
+import io.fairlead.server.replica.StoreOps;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -62,7 +65,10 @@ final class DocumentStore {
         this.cache = cache;
         this.trimmer = new HistoryTrimmer(replica, trimsAtQuota);
         if (trimsAtQuota) {
-            replica.admission().setOldVersions(new NamespaceTrimmer(replica, trimmer));
+            replica.admission()
+                    .setOldVersions(
+                            new NamespaceTrimmer(replica, trimmer, false),
+                            new NamespaceTrimmer(replica, trimmer, true));
         }
     }
 
@@ -248,9 +254,43 @@ final class DocumentStore {
         return (isExempt
                         ? AtomicWrites.executeReviewed(replica, caller, write)
                         : AtomicWrites.execute(replica, caller, write))
-                .thenApply(response -> response.getSucceeded()
-                        ? Optional.of(change.resultAt(response.getHeader().getRevision()))
-                        : Optional.empty());
+                .thenApply(response -> resultOf(change, response));
+    }
+
+    private static Optional<ChangeResult> resultOf(ConfigChange change, TxnResponse response) {
+        return response.getSucceeded()
+                ? Optional.of(change.resultAt(response.getHeader().getRevision()))
+                : Optional.empty();
+    }
+
+    /**
+     * Commits a rollback to the previous publication, which no byte quota refuses. In a full namespace the new version takes
+     * the place of the restored one, so that repeated rollbacks add nothing.
+     */
+    CompletionStage<Optional<ChangeResult>> commitRollback(Caller caller, ConfigChange change, long restored) {
+        return commit(caller, change, true).exceptionallyCompose(failure -> {
+            if (!NamespaceQuotas.isExceeded(failure)) {
+                return CompletableFuture.failedFuture(failure);
+            }
+            AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setIgnoresQuota(true);
+            change.addTo(write.getTxnBuilder());
+            write.getTxnBuilder()
+                    .addSuccess(StoreOps.delete(
+                            ConfigKeys.versionKey(change.id(), restored).toStringUtf8()));
+            return ServerReads.localLong(
+                            replica,
+                            store -> change.replacedVersion() > 0
+                                    || allowsAnotherDocument(store, change.id().namespace()))
+                    .thenCompose(isAllowed -> isAllowed
+                            ? AtomicWrites.executeReviewed(replica, caller, write.build())
+                            : CompletableFuture.<TxnResponse>failedFuture(failure))
+                    .thenApply(response -> resultOf(change, response));
+        });
+    }
+
+    private static boolean allowsAnotherDocument(KvStore store, String namespace) {
+        Limit quota = store.limits().quotas().get(namespace);
+        return quota == null || store.namespaceUsage(namespace).documents() < quota.max(Limit.Kind.DOCUMENTS);
     }
 
     private static RequestOp range(RangeRequest.Builder request) {

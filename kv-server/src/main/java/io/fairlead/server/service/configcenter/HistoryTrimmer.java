@@ -8,6 +8,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.proto.AlarmType;
 import io.fairlead.kv.proto.AtomicWriteRequest;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
@@ -23,13 +24,14 @@ import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the version histories of documents within a quarter of the quota. They are ordinary keys, which no compaction removes. The
  * documents with the largest histories lose their oldest versions; the newest version always stays, because the next number depends on
- * it.
+ * it. A protected namespace also keeps its {@link RollbackVersions}.
  *
  * <p><b>Threads:</b> any; one pass runs at a time.
  */
@@ -53,7 +55,20 @@ final class HistoryTrimmer {
     private final AtomicLong publishedBytes;
     private final AtomicBoolean isRunning = new AtomicBoolean();
 
-    record Entry(ByteString key, long bytes) {}
+    /** A stored version. It has an action and a time only if its value was decoded. */
+    record Entry(ByteString key, long bytes, DocumentVersion.@Nullable Action action, long time) {
+        Entry(ByteString key, long bytes) {
+            this(key, bytes, null, 0);
+        }
+
+        static Entry of(KeyValue stored, boolean decodes) {
+            long bytes = (long) stored.getKey().size() + stored.getValue().size();
+            DocumentVersion version = decodes ? DocumentCodec.decodeVersion(stored.getValue()) : null;
+            return version == null
+                    ? new Entry(stored.getKey(), bytes)
+                    : new Entry(stored.getKey(), bytes, version.action(), version.time());
+        }
+    }
 
     /** Does nothing unless {@code isEnabled} and there is a quota. */
     HistoryTrimmer(Replica replica, boolean isEnabled) {
@@ -113,21 +128,18 @@ final class HistoryTrimmer {
         Sizes sizes = new Sizes();
         return ServerReads.localLong(replica, KvStore::dbSizeInUseBytes)
                 .thenCompose(bytes -> bytes > limitBytes
-                        ? versions(ConfigKeys.ROOT).forEach(sizes::add).thenApply(revision -> sizes)
+                        ? versions(ConfigKeys.ROOT, false).forEach(sizes::add).thenApply(revision -> sizes)
                         : completedFuture(sizes));
     }
 
-    PagedScan<Entry> versions(ByteString prefix) {
+    PagedScan<Entry> versions(ByteString prefix, boolean decodes) {
         return new PagedScan<>(
                 replica,
                 Caller.SERVER,
                 KeyRange.ofPrefix(prefix.toByteArray()),
                 Need::reading,
                 0,
-                entry -> ConfigKeys.parseHistoryPrefix(entry.getKey())
-                        .map(history -> new Entry(
-                                entry.getKey(),
-                                (long) entry.getKey().size() + entry.getValue().size())));
+                entry -> ConfigKeys.parseHistoryPrefix(entry.getKey()).map(history -> Entry.of(entry, decodes)));
     }
 
     private CompletionStage<?> trim(Sizes sizes) {
@@ -161,10 +173,22 @@ final class HistoryTrimmer {
         return Long.MAX_VALUE;
     }
 
-    CompletionStage<?> trim(ByteString history, long share) {
-        return versions(history)
+    private CompletionStage<?> trim(ByteString history, long share) {
+        String namespace = ConfigKeys.parseNamespacePrefix(history)
+                .flatMap(ConfigKeys::parseNamespace)
+                .orElse("");
+        return ServerReads.localLong(replica, store -> RollbackVersions.areAlwaysKept(store, namespace))
+                .thenCompose(keepsRollback -> trim(history, share, keepsRollback));
+    }
+
+    CompletionStage<?> trim(ByteString history, long share, boolean keepsRollback) {
+        return versions(history, keepsRollback)
                 .collect(version -> 64L + version.key.size())
-                .thenApply(page -> deleteExcessTxn(new ArrayList<>(page.items()), share))
+                .thenApply(page -> deleteExcessTxn(
+                        keepsRollback
+                                ? RollbackVersions.without(page.items(), System.currentTimeMillis())
+                                : new ArrayList<>(page.items()),
+                        share))
                 .thenCompose(txn -> {
                     if (txn.getSuccessCount() == 0) {
                         return completedFuture(true);

@@ -6,14 +6,17 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.replica.AtomicWrites;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
+import io.fairlead.server.replica.NamespaceQuotas;
 import io.fairlead.server.replica.OptimisticUpdate;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
@@ -31,6 +34,8 @@ import io.fairlead.server.service.configcenter.DocumentScope;
 import io.fairlead.server.service.configcenter.ProposedChange;
 import io.fairlead.server.service.release.ReleaseService;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -85,6 +90,7 @@ public final class ChangeRequests {
         this.center = center;
         this.releases = releases;
         this.resolver = new ChangeResolver(center, releases);
+        replica.admission().setFinishedRequests(new FinishedTexts(replica));
     }
 
     /** Lists the requests with an ID below {@code before}, of all namespaces if {@code namespace} is empty. */
@@ -142,36 +148,54 @@ public final class ChangeRequests {
 
     /** Stores a request. If its author has an open one with the same changes, returns that, so that a retry is safe. */
     public CompletionStage<Creation> create(
-            Caller client, String namespace, String comment, List<ChangeResolver.Input> inputs) {
+            Caller client, String namespace, String comment, String source, List<ChangeResolver.Input> inputs) {
+        ConfigLimits.COMMENT.check(source.length());
         Caller caller = WritePlan.counted(client);
         return authorize(client, inputs)
                 .thenCompose(allowed -> resolver.resolve(
                         caller,
                         inputs,
+                        List.of(),
                         changes -> OptimisticUpdate.run(
                                 "the change requests",
-                                attempt -> withStore(store -> tryCreate(store, caller, namespace, comment, changes)))));
+                                attempt -> withStore(
+                                        store -> tryCreate(store, caller, namespace, comment, source, changes)))));
     }
 
     private CompletionStage<Optional<Creation>> tryCreate(
-            KvStore store, Caller caller, String namespace, String comment, List<ProposedChange> changes) {
+            KvStore store,
+            Caller caller,
+            String namespace,
+            String comment,
+            String source,
+            List<ProposedChange> changes) {
         Protection.requireFeature(replica);
         Participant author = Participant.of(replica, caller);
         TxnRequest.Builder txn = TxnRequest.newBuilder();
         long id = RequestRecords.reserveId(store, namespace, txn);
         ByteString texts = RequestRecords.encode(changes);
-        ChangeRequest.Draft draft = draft(1, author.sign(comment), List.of(), changes, texts);
-        ChangeRequest request = new ChangeRequest(id, namespace, draft.edit().time(), draft, null, null);
+        ChangeRequest.Draft draft = draft(1, author, comment, null, changes, texts);
+        ChangeRequest request =
+                new ChangeRequest(id, namespace, draft.edit().time(), draft, null, null, List.of(), source);
         View view = new View(request, changes, Protection.isOn(store, namespace), author);
         List<ChangeRequest> open = new ArrayList<>();
-        RequestRecords.scan(store, namespace, store.currentRevision(), one -> {
+        Set<DocumentId> awaitingDeletion = new HashSet<>();
+        long revision = store.currentRevision();
+        RequestRecords.scan(store, namespace, revision, one -> {
             if (one.closing() == null && one.author().equals(author.name())) {
                 open.add(one);
+            }
+            if (one.closing() == null && one.onlyDeletes()) {
+                awaitingDeletion.addAll(one.documents());
             }
         });
         for (ChangeRequest one : open) {
             if (one.draft().digest().equals(draft.digest())) {
-                return completedFuture(Optional.of(new Creation(view.with(one, changes), false)));
+                return reuse(
+                                caller,
+                                RequestRecords.find(store, one.id(), revision).orElseThrow(),
+                                view)
+                        .thenApply(done -> done.map(found -> new Creation(found, false)));
             }
         }
         if (ConfigLimits.OPEN_REQUESTS.isExceededBy(open.size() + 1L)) {
@@ -180,28 +204,64 @@ public final class ChangeRequests {
         }
         txn.mergeFrom(new RequestRecords.Stored(request, 0).replaceWith(request).build())
                 .addSuccess(RequestRecords.putTexts(request, texts));
+        // Deleting is the way out of a full namespace. One such request for each document bounds the excess.
+        boolean mayExceedQuota = request.onlyDeletes() && Collections.disjoint(awaitingDeletion, request.documents());
         return commit(caller, AtomicWriteRequest.newBuilder().setTxn(txn), view)
+                .exceptionallyCompose(failure -> mayExceedQuota && NamespaceQuotas.isExceeded(failure)
+                        ? commit(
+                                caller,
+                                AtomicWriteRequest.newBuilder().setTxn(txn).setIgnoresQuota(true),
+                                view)
+                        : CompletableFuture.failedFuture(withRemedy(failure)))
                 .thenApply(done -> done.map(any -> new Creation(view, true)));
     }
 
-    /** The creator of a token counts as an editor, or one person could write with the token and then approve. */
+    private static Throwable withRemedy(Throwable failure) {
+        return NamespaceQuotas.isExceeded(failure)
+                ? RefusedException.of(
+                        KvError.CAPACITY_EXCEEDED,
+                        Failures.unwrap(failure).getMessage()
+                                + "; closing open change requests frees space, and a request that only deletes documents is still accepted")
+                : failure;
+    }
+
+    /** Gives an equal request the source of the new one, so that its tool can replace it later. */
+    private CompletionStage<Optional<View>> reuse(Caller caller, RequestRecords.Stored equal, View wanted) {
+        String source = wanted.request.source();
+        if (source.isEmpty() || source.equals(equal.request().source())) {
+            return completedFuture(Optional.of(wanted.with(equal.request(), wanted.changes)));
+        }
+        ChangeRequest next = equal.request().withSource(source);
+        return commit(
+                caller,
+                AtomicWriteRequest.newBuilder().setTxn(equal.replaceWith(next)),
+                wanted.with(next, wanted.changes));
+    }
+
+    /** An edit keeps all who took part before, because their text may still be in the request. */
     private ChangeRequest.Draft draft(
             long revision,
-            ChangeRequest.Signature edit,
-            List<String> editors,
+            Participant editor,
+            String comment,
+            ChangeRequest.@Nullable Draft before,
             List<ProposedChange> changes,
             ByteString texts) {
+        // The previous release knows no issuers, and finds the creator of a token among the editors.
+        String creator = ApiTokenStore.responsibleUser(editor.name(), replica.accounts());
+        List<String> editors = creator.equals(Accounts.ROOT) ? List.of(editor.name()) : List.of(editor.name(), creator);
         return new ChangeRequest.Draft(
                 revision,
-                edit,
-                Stream.concat(
-                                editors.stream(),
-                                Stream.of(edit.user(), ApiTokenStore.responsibleUser(edit.user(), replica.accounts())))
-                        .distinct()
-                        .toList(),
+                editor.sign(comment),
+                union(before == null ? List.of() : before.editors(), editors),
                 changes.stream().map(ProposedChange::target).toList(),
                 RequestRecords.digest(texts),
-                texts.size());
+                texts.size(),
+                union(before == null ? List.of() : before.issuers(), editor.issuers()),
+                Math.max(before == null ? 1 : before.approvalsNeeded(), editor.approvalsNeeded()));
+    }
+
+    private static List<String> union(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).distinct().toList();
     }
 
     /**
@@ -221,8 +281,8 @@ public final class ChangeRequests {
             }
             List<ChangeResolver.Input> inputs = inputsIn.apply(old.view.request.namespace());
             return authorize(caller, inputs)
-                    .thenCompose(allowed ->
-                            resolver.resolve(caller, inputs, changes -> replace(caller, old, comment, changes)));
+                    .thenCompose(allowed -> resolver.resolve(
+                            caller, inputs, old.view.changes, changes -> replace(caller, old, comment, changes)));
         });
     }
 
@@ -239,12 +299,12 @@ public final class ChangeRequests {
     private CompletionStage<Optional<View>> replace(
             Caller caller, Loaded old, @Nullable String comment, List<ProposedChange> changes) {
         ChangeRequest.Draft before = old.view.request.draft();
-        ChangeRequest.Signature edit =
-                old.view.viewer.sign(requireNonNullElse(comment, before.edit().comment()));
+        String reason = requireNonNullElse(comment, before.edit().comment());
         ByteString texts = RequestRecords.encode(changes);
         // A reviewer may have seen a revision that a restore has lost.
         long revision = Math.max(before.revision(), old.restoredRevision) + 1;
-        ChangeRequest next = old.view.request.editedTo(draft(revision, edit, before.editors(), changes, texts));
+        ChangeRequest next =
+                old.view.request.editedTo(draft(revision, old.view.viewer, reason, before, changes, texts));
         return commit(
                 caller,
                 AtomicWriteRequest.newBuilder()
@@ -252,7 +312,7 @@ public final class ChangeRequests {
                 old.view.with(next, changes));
     }
 
-    /** Approves the revision that the caller has seen. A later approval replaces an earlier one. */
+    /** Approves the revision that the caller has seen. An approval beyond those needed replaces the oldest. */
     public CompletionStage<View> approve(Caller client, long id, long revision, String comment) {
         return update(client, id, OptionalLong.of(revision), (caller, old) -> {
             View view = old.view;
@@ -260,7 +320,8 @@ public final class ChangeRequests {
             if (refusal.isPresent()) {
                 return refuse(caller, refusal.get());
             }
-            ChangeRequest next = view.request.approvedBy(view.viewer.sign(comment));
+            ChangeRequest next = view.request.approvedBy(
+                    new ChangeRequest.Approval(view.viewer.sign(comment), view.viewer.issuers()));
             return commit(
                     caller,
                     AtomicWriteRequest.newBuilder().setTxn(old.stored.replaceWith(next)),
@@ -292,7 +353,10 @@ public final class ChangeRequests {
                                 caller,
                                 "the namespace '" + old.view.request.namespace()
                                         + "' is protected and requires an approved change request; another user must approve request "
-                                        + id)
+                                        + id
+                                        + (old.view.request.draft().approvalsNeeded() > 1
+                                                ? ", which needs two approvals because a token with a role has written it"
+                                                : ""))
                         : release(caller, old, ""));
     }
 
@@ -347,10 +411,11 @@ public final class ChangeRequests {
 
     /** The history outlives the request. The server's part comes first, so that a long comment cannot push it out. */
     private static String historyComment(ChangeRequest request, String override) {
-        ChangeRequest.Signature approval = request.approval();
+        String approvers =
+                request.approvals().stream().map(one -> one.signature().user()).collect(Collectors.joining(" and "));
         String comment = request.draft().edit().comment();
         String text = "change request " + request.id() + (request.author().isEmpty() ? "" : " by " + request.author())
-                + (approval == null ? "" : ", approved by " + approval.user())
+                + (approvers.isEmpty() ? "" : ", approved by " + approvers)
                 + (override.isEmpty() ? "" : ", override (" + override + ")")
                 + (comment.isEmpty() ? "" : ": " + comment);
         return text.substring(0, Math.min(text.length(), ConfigLimits.COMMENT.maxInt()));
@@ -359,12 +424,17 @@ public final class ChangeRequests {
     private CompletionStage<Optional<View>> finish(
             Caller caller, Loaded old, ChangeRequest.Closing closing, AtomicWriteRequest effects) {
         ChangeRequest next = old.view.request.closedWith(closing);
-        return withStore(store -> commit(
-                caller,
-                AtomicWriteRequest.newBuilder()
-                        .setTxn(old.stored.replaceWith(next).addAllSuccess(RequestRecords.trim(store, next)))
-                        .mergeFrom(effects),
-                old.view.with(next, old.view.changes)));
+        return withStore(store -> {
+            AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder()
+                    .setTxn(old.stored.replaceWith(next).addAllSuccess(RequestRecords.trim(store, next)))
+                    .mergeFrom(effects);
+            // This write finishes the request, so its texts also give way before any history does.
+            long missing = replica.admission().missingBytes(next.namespace(), effects);
+            if (missing > 0 && missing > FinishedTexts.bytes(store, next.namespace())) {
+                write.getTxnBuilder().addSuccess(StoreOps.delete(RequestRecords.textsKey(next.namespace(), next.id())));
+            }
+            return commit(caller, write, old.view.with(next, old.view.changes));
+        });
     }
 
     private static List<ProposedChange> requireChanges(View view) {

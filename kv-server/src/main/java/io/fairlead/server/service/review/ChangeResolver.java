@@ -8,18 +8,22 @@ import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.ContentType;
 import io.fairlead.server.service.configcenter.CostlyWork;
 import io.fairlead.server.service.configcenter.Document;
+import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentDraft;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentMerger;
 import io.fairlead.server.service.configcenter.GrayRule;
 import io.fairlead.server.service.configcenter.ProposedChange;
 import io.fairlead.server.service.release.ReleaseService;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -39,43 +43,84 @@ public final class ChangeResolver {
             @Nullable String content,
             Map<String, String> details,
             @Nullable GrayRule rule,
-            boolean validates) {}
+            boolean validates) {
+        /** Returns whether this is a stored change that its client sends back as it has read it. */
+        boolean repeats(ProposedChange stored) {
+            ProposedChange.Target target = stored.target();
+            return action == target.action()
+                    && base.equals(OptionalLong.of(target.base()))
+                    && canary.orElse(action == ProposedChange.Action.PUBLISH ? 0 : -1) == target.canary()
+                    && (action == ProposedChange.Action.DELETE
+                            || (stored.content().equals(content) && type == stored.type()))
+                    && Objects.equals(rule, stored.rule())
+                    && withoutEmptyType(details).equals(withoutEmptyType(stored.details()));
+        }
+
+        private static Map<String, String> withoutEmptyType(Map<String, String> details) {
+            Map<String, String> stated = new HashMap<>(details);
+            stated.remove(DocumentDetails.DECLARED_TYPE, "");
+            return stated;
+        }
+    }
 
     ChangeResolver(ConfigCenter center, ReleaseService releases) {
         this.center = center;
         this.releases = releases;
     }
 
-    /** Passes the changes to {@code action}, without those that would change nothing. */
+    /**
+     * Passes the changes to {@code action}, without those that would change nothing.
+     *
+     * @param stored the changes before an edit. Those that it repeats stay even if they are stale, so that conflicts can be
+     *     resolved one at a time
+     */
     <T> CompletionStage<T> resolve(
-            Caller caller, List<Input> inputs, Function<List<ProposedChange>, CompletionStage<T>> action) {
+            Caller caller,
+            List<Input> inputs,
+            List<ProposedChange> stored,
+            Function<List<ProposedChange>, CompletionStage<T>> action) {
         Set<DocumentId> seen = new HashSet<>();
         for (Input input : inputs) {
             if (!seen.add(input.id)) {
                 throw ConfigException.invalid("'changes' names " + input.id.path() + " twice");
             }
         }
-        return withEffective(caller, inputs, input -> resolveOne(caller, input), action);
+        Map<DocumentId, ProposedChange> before = new HashMap<>();
+        stored.forEach(change -> before.put(change.target().id(), change));
+        return withEffective(
+                inputs,
+                input -> {
+                    ProposedChange old = before.get(input.id);
+                    return old != null && input.repeats(old)
+                            ? CompletableFuture.completedFuture(Optional.of(old))
+                            : resolveOne(caller, input).thenCompose(change -> ifEffective(caller, change));
+                },
+                action);
     }
 
     /** Like {@link #resolve}, for stored changes that are merged with the publications since their base. */
     <T> CompletionStage<T> rebase(
             Caller caller, List<ProposedChange> changes, Function<List<ProposedChange>, CompletionStage<T>> action) {
-        return withEffective(caller, changes, change -> rebaseOne(caller, change), action);
+        return withEffective(
+                changes,
+                change -> rebaseOne(caller, change).thenCompose(merged -> ifEffective(caller, merged)),
+                action);
+    }
+
+    private CompletionStage<Optional<ProposedChange>> ifEffective(Caller caller, ProposedChange change) {
+        return center.prepare(caller, "", change)
+                .thenApply(prepared -> Optional.of(change).filter(any -> !prepared.isUnchanged()));
     }
 
     private <U, T> CompletionStage<T> withEffective(
-            Caller caller,
             List<U> parts,
-            Function<U, CompletionStage<ProposedChange>> resolve,
+            Function<U, CompletionStage<Optional<ProposedChange>>> resolve,
             Function<List<ProposedChange>, CompletionStage<T>> action) {
         // One at a time, because the pool that parses large texts rejects a burst.
         return releases.mapWithinBudget(
                 parts,
                 1,
-                part -> resolve.apply(part)
-                        .thenCompose(change -> center.prepare(caller, "", change)
-                                .thenApply(prepared -> Optional.of(change).filter(any -> !prepared.isUnchanged()))),
+                resolve,
                 change -> change.map(ProposedChange::heapBytes).orElse(0L),
                 all -> {
                     List<ProposedChange> changes =
@@ -144,14 +189,15 @@ public final class ChangeResolver {
                 throw ConfigException.conflict("cannot merge " + old.id().path()
                         + ": it has changed since its deletion was requested; edit the change request");
             }
-            OptionalLong canary = old.action() == ProposedChange.Action.PUBLISH
-                    ? OptionalLong.empty()
-                    : OptionalLong.of(old.canary());
+            if (old.action() != ProposedChange.Action.PUBLISH && old.canary() != merged.canaryVersion()) {
+                throw ConfigException.conflict("cannot merge " + old.id().path()
+                        + ": its canary release has changed; edit the change request");
+            }
             Input input = new Input(
                     old.id(),
                     old.action(),
                     OptionalLong.empty(),
-                    canary,
+                    OptionalLong.empty(),
                     null,
                     null,
                     change.details(),

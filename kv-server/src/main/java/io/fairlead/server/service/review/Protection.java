@@ -6,6 +6,7 @@ import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.apply.ProtectionChecker;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.RangeRequest;
@@ -15,10 +16,12 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.replica.Replica.Length;
+import io.fairlead.server.replica.ServerReads;
 import io.fairlead.server.replica.StoreOps;
 import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -54,6 +57,22 @@ public record Protection(Replica replica) {
                 Freshness.LINEARIZABLE,
                 Length.SHORT,
                 store -> isOn(store, namespace));
+    }
+
+    /** Returns what weakens the protection of a namespace. It names tokens, so only administrators get it. */
+    public CompletionStage<List<String>> warnings(Caller caller, String namespace) {
+        return ServerReads.localLong(replica, store -> {
+            Rights rights = replica.rights(caller);
+            List<String> warnings = new ArrayList<>();
+            if ((rights.isRoot() || rights.administered().contains(namespace)) && isOn(store, namespace)) {
+                warnings.addAll(SetupWarnings.of(store.accounts(), namespace));
+                if (!replica.supports(Feature.APPROVERS)) {
+                    warnings.add(
+                            "Members of the previous release let the holder of a token approve its requests. Upgrade all members.");
+                }
+            }
+            return warnings;
+        });
     }
 
     /** Protects a namespace, which need not exist yet, or ends its protection. Requires the root role. */

@@ -68,7 +68,7 @@ final class RequestRecords {
         return prefix(namespace) + id;
     }
 
-    private static String textsKey(String namespace, long id) {
+    static String textsKey(String namespace, long id) {
         return Protection.prefixOf(namespace) + "requests/" + id;
     }
 

@@ -991,7 +991,7 @@ paths:
       summary: Approve a change request
       operationId: approveChangeRequest
       description: >-
-        Requires write permission on all its documents.
+        Requires write permission on all its documents, and an `approve` grant where any role has one.
       parameters:
         - $ref: '#/components/parameters/requestInPath'
       requestBody:
@@ -3691,6 +3691,7 @@ components:
       properties:
         namespace: {type: string, description: 'The namespace.'}
         protected: {type: boolean, description: 'Whether changes need an approved change request.'}
+        warnings: {type: array, items: {type: string}, description: 'What weakens the protection. Only for administrators.'}
     Webhooks:
       type: object
       description: Webhooks and the hosts that they may call.
@@ -3768,6 +3769,7 @@ components:
       properties:
         namespace: {type: string, description: 'Default: `public`.'}
         comment: {type: string, description: 'The reason for the changes.'}
+        source: {type: string, description: 'A label by which a tool finds its requests.'}
         changes: {type: array, items: {$ref: '#/components/schemas/ProposedChange'}, description: 'One entry per document.'}
     ChangeRequestEdit:
       type: object
@@ -3776,7 +3778,7 @@ components:
       properties:
         revision: {type: integer, format: int64, description: 'The revision of the request that the caller has seen.'}
         comment: {type: string, description: 'The new comment.'}
-        changes: {type: array, items: {$ref: '#/components/schemas/ProposedChange'}, description: 'Replaces all changes.'}
+        changes: {type: array, items: {$ref: '#/components/schemas/ProposedChange'}, description: 'Replaces all changes. One that is sent back unmodified may be stale.'}
     ChangeRequestRebase:
       type: object
       description: The revision to merge.
@@ -3840,7 +3842,10 @@ components:
         editors: {type: array, items: {type: string}, description: 'The users who cannot approve it.'}
         created: {type: string, format: date-time, description: 'When it was created.'}
         updated: {type: string, format: date-time, description: 'The time of the last step.'}
-        approval: {allOf: [{$ref: '#/components/schemas/ReviewStep'}], description: 'The approval of this revision.'}
+        approval: {allOf: [{$ref: '#/components/schemas/ReviewStep'}], description: 'The last approval, once this revision has enough.'}
+        approvals: {type: array, items: {$ref: '#/components/schemas/ReviewStep'}, description: 'The approvals of this revision.'}
+        approvalsNeeded: {type: integer, description: '2 if a token with a role, other than a pipeline token, has written it; otherwise 1.'}
+        source: {type: string, description: 'The label of the tool that created it.'}
         closing: {allOf: [{$ref: '#/components/schemas/ReviewStep'}], description: 'The publication or closing. For an override, the comment is its reason.'}
         overridden: {type: boolean, description: 'Whether it was published by an override.'}
         protected: {type: boolean, description: 'Whether the namespace requires approval.'}
@@ -3860,7 +3865,7 @@ components:
         comment: {type: string, description: 'The stated reason.'}
     RequestedChange:
       type: object
-      description: A stored change. Lists have only the names, the action and the versions.
+      description: A stored change. Lists, and finished requests in a full namespace, have only the names, the action and the versions.
       required: [group, name, action, base]
       properties:
         group: {type: string, description: 'The group.'}
@@ -4177,9 +4182,9 @@ components:
             The group of a service or document. Default: `DEFAULT_GROUP`, or `*` if the namespace is a prefix.
         access:
           type: string
-          enum: [read, write, admin]
+          enum: [read, write, approve, admin]
           description: >-
-            The access to allow. `write` includes reading. `admin` also allows managing access to one namespace.
+            Each includes those before it. `approve` reserves the approval of change requests. `admin` allows managing access to one namespace.
         delegate: {type: boolean, description: 'In a request, lets the administrators who manage the role pass on a grant outside their namespaces.'}
     PasswordChange:
       type: object
@@ -4214,6 +4219,7 @@ components:
       description: A request for an API token.
       required: [name]
       properties:
+        pipeline: {type: boolean, description: 'With `role`: its change requests count as those of its creator, and need one approval instead of two.'}
         name:
           type: string
           description: >-
@@ -4247,7 +4253,8 @@ components:
       type: object
       description: An API token.
       properties:
-        creator: {type: string, description: The namespace administrator who created the token.}
+        creator: {type: string, description: The user who created the token. Absent for a personal token.}
+        pipeline: {type: boolean, description: Whether its change requests count as those of its creator.}
         name:
           type: string
           description: >-

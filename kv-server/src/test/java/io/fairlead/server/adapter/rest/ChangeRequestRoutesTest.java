@@ -4,12 +4,18 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.api.http.WebRoutes.Route;
+import io.fairlead.server.common.Json;
 import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.replica.AtomicWrites;
+import io.fairlead.server.replica.Caller;
+import io.fairlead.server.replica.StoreOps;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -99,6 +105,131 @@ class ChangeRequestRoutesTest {
         send(200, "GET", document("c"), "", BOB);
         step(409, "1/publish", 2, ALICE);
         send(200, "POST", document("b/rollback") + "&to=1", "", ALICE);
+    }
+
+    @Test
+    void request_of_a_role_token_needs_two_approvals_unless_it_is_a_pipeline_token() throws IOException {
+        assertThat(send(200, "GET", PROTECTION, "", ROOT).body()).doesNotContain("warnings");
+        String[] application = AuthFixture.bearerHeader(token("{'name':'app','role':'alice'}", ROOT));
+        assertThat(send(200, "GET", PROTECTION, "", ROOT).body()).contains("can write documents: app.");
+        assertThat(send(200, "GET", PROTECTION, "", BOB).body()).doesNotContain("warnings");
+        create(201, "{'name':'a','content':'x'}", application);
+        step(403, "1/approve", 1, ROOT);
+        assertThat(step(200, "1/approve", 1, BOB).json().get("state").asText()).isEqualTo("open");
+        step(403, "1/publish", 1, BOB);
+        storeAsApprovedByThePreviousRelease("@sys/review/requests/prod/1");
+        step(403, "1/approve", 1, BOB);
+        assertThat(step(403, "1/publish", 1, BOB).body()).contains("needs two approvals");
+        step(200, "1/approve", 1, ALICE);
+        step(200, "1/publish", 1, application);
+        assertThat(send(200, "GET", document("a/history"), "", BOB).body()).contains("approved by bob and alice");
+
+        send(400, "POST", "/auth/v1/tokens", "{'name':'ci','pipeline':true}", BOB);
+        String[] pipeline = AuthFixture.bearerHeader(token("{'name':'ci','role':'alice','pipeline':true}", ROOT));
+        create(201, "{'name':'a','content':'y'}", pipeline);
+        step(403, "2/approve", 1, ROOT);
+        step(200, "2/approve", 1, BOB);
+        step(200, "2/publish", 1, pipeline);
+    }
+
+    private void storeAsApprovedByThePreviousRelease(String key) throws IOException {
+        ObjectNode record = (ObjectNode) Json.MAPPER.readTree(
+                send(200, "POST", "/v3/kv/range", "{'key':'" + base64(key) + "'}", auth.rootHeader())
+                        .json()
+                        .at("/kvs/0/value")
+                        .binaryValue());
+        record.set("approval", record.at("/approvals/0/signature"));
+        record.remove(List.of("approvals", "source"))
+                .withObjectProperty("draft")
+                .remove(List.of("issuers", "approvalsNeeded"));
+        AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder();
+        write.getTxnBuilder().addSuccess(StoreOps.put(key, TestMember.utf8(record.toString()), 0));
+        AtomicWrites.executeReviewed(member.replica(), Caller.SERVER, write.build())
+                .toCompletableFuture()
+                .join();
+    }
+
+    @Test
+    void token_for_another_user_does_not_let_its_creator_approve_in_any_form() {
+        create(201, "{'name':'a','content':'x'}", ROOT);
+        String token = token("{'name':'other','user':'bob'}", ROOT);
+        step(403, "1/approve", 1, "Authorization", "Basic " + base64("bob:" + token));
+        step(403, "1/approve", 1, AuthFixture.bearerHeader(token("{'name':'own'}", AuthFixture.bearerHeader(token))));
+        for (String login : List.of("/v3/auth/authenticate", "/auth/v1/session")) {
+            JsonNode session = http.send("POST", login, "{\"name\":\"bob\",\"password\":\"" + token + "\"}")
+                    .json();
+            step(
+                    403,
+                    "1/approve",
+                    1,
+                    AuthFixture.bearerHeader(session.get("token").asText()));
+        }
+        JsonNode nacos = send(200, "POST", "/nacos/v1/auth/login?username=bob&password=" + token, "")
+                .json();
+        step(
+                403,
+                "1/approve",
+                1,
+                AuthFixture.bearerHeader(nacos.get("accessToken").asText()));
+        step(200, "1/approve", 1, AuthFixture.bearerHeader(token("{'name':'laptop'}", BOB)));
+    }
+
+    @Test
+    void approve_grant_reserves_the_approval_of_its_documents() {
+        auth.addUser("lead", "approve document a prod").addUser("admin", "admin namespace prod");
+        send(400, "POST", "/auth/v1/roles/lead/grants", "{'access':'approve','type':'service','name':'a'}", ROOT);
+        send(400, "POST", "/auth/v1/roles/admin/grants", "{'access':'approve','type':'namespace','name':'prod'}", ROOT);
+        assertThat(send(200, "GET", "/auth/v1/roles/lead/grants", "", ROOT).body())
+                .contains("approve");
+        create(201, "{'name':'a','content':'x'}", ALICE);
+        assertThat(step(403, "1/approve", 1, BOB).body()).contains("needs an approve grant");
+        step(200, "1/approve", 1, AuthFixture.basicAuthHeader("admin"));
+        step(200, "1/approve", 1, AuthFixture.basicAuthHeader("lead"));
+        step(200, "1/publish", 1, ALICE);
+        review("{'name':'b','content':'x'}");
+    }
+
+    @Test
+    void finished_requests_give_way_before_history_and_a_full_namespace_has_a_way_out() {
+        send(200, "PUT", "/config/v1/quotas/prod", "{'bytes':262144}", ROOT);
+        String change = "{'name':'large','content':'%d" + "x".repeat(18_000) + "'}";
+        for (int i = 1; i <= 15; i++) {
+            review(change.formatted(i));
+            assertThat(send(200, "GET", document("large/history"), "", BOB)
+                            .json()
+                            .get("versions")
+                            .size())
+                    .isGreaterThanOrEqualTo(i <= 11 ? i : 2);
+            if (i <= 4) {
+                assertThat(storedKeys("requests").size()).isEqualTo(i);
+            }
+        }
+        assertThat(send(200, "GET", REQUESTS + "/1", "", BOB).body())
+                .contains("bob")
+                .doesNotContain("content");
+        for (int i = 1; i <= 6; i++) {
+            create(i <= 5 ? 201 : 507, change.formatted(-i), ALICE);
+        }
+        assertThat(send(404, "POST", document("large/rollback") + "&to=1", "", BOB)
+                        .body())
+                .contains("quota");
+
+        send(200, "PUT", "/config/v1/quotas/prod", "{'bytes':1000}", ROOT);
+        int versions = storedKeys("history").size();
+        send(200, "POST", document("a/rollback") + "&to=2", "", BOB);
+        send(200, "POST", document("large/rollback") + "&to=14", "", BOB);
+        send(200, "POST", document("large/rollback") + "&to=15", "", BOB);
+        assertThat(storedKeys("history").size()).isEqualTo(versions);
+        create(201, "{'name':'b','action':'delete'}", ALICE);
+        create(507, "{'name':'b','action':'delete'}", BOB);
+        review("{'name':'large','action':'delete'}");
+    }
+
+    private String token(String body, String... creator) {
+        return send(201, "POST", "/auth/v1/tokens", body, creator)
+                .json()
+                .get("token")
+                .asText();
     }
 
     @Test

@@ -2,6 +2,8 @@ package io.fairlead.server.service.configcenter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.service.configcenter.DocumentVersion.Action;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,6 +26,28 @@ class HistoryTrimmerBoundaryTest {
     @Test
     void one_pass_deletes_at_most_128_versions() {
         assertThat(versionsSelectedForDeletion(130, 0)).hasSize(128);
+    }
+
+    @Test
+    void rollback_keeps_two_publications_and_one_for_30_days_after_a_deletion() {
+        assertThat(expendableAfter(31, Action.PUBLISHED, Action.PUBLISHED, Action.GRAY, Action.PUBLISHED, Action.GRAY))
+                .containsExactly(3L, 1L);
+        assertThat(expendableAfter(29, Action.PUBLISHED, Action.PUBLISHED, Action.DELETED))
+                .containsExactly(1L);
+        assertThat(expendableAfter(31, Action.PUBLISHED, Action.PUBLISHED, Action.DELETED))
+                .containsExactly(2L, 1L);
+    }
+
+    private static List<Long> expendableAfter(int days, Action... oldestFirst) {
+        List<HistoryTrimmer.Entry> versions = new ArrayList<>();
+        for (Action action : oldestFirst) {
+            versions.add(new HistoryTrimmer.Entry(
+                    ConfigKeys.versionKey(DOCUMENT, versions.size() + 1L), VERSION_BYTES, action, 0));
+        }
+        return RollbackVersions.without(versions, Duration.ofDays(days).toMillis()).stream()
+                .skip(1)
+                .map(version -> ConfigKeys.parseVersionNumber(version.key()))
+                .toList();
     }
 
     private static List<Long> versionsSelectedForDeletion(int versionCount, long shareBytes) {
