@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_16;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
@@ -57,8 +58,13 @@ class ApplyCommandTest {
     }
 
     private Map<String, String> environment(String user) {
-        return CommandRun.withLongTimeouts(
-                Map.of("KVCTL_ENDPOINTS", "127.0.0.1:" + member.port(), "KVCTL_TOKEN", tokens.getOrDefault(user, "")));
+        return CommandRun.withLongTimeouts(Map.of(
+                "KVCTL_ENDPOINTS",
+                "127.0.0.1:" + member.port(),
+                "KVCTL_TOKEN",
+                tokens.getOrDefault(user, ""),
+                "EDITOR",
+                "echo 'edited: 1' >>"));
     }
 
     private String run(String user, int exitCode, String command) {
@@ -98,7 +104,13 @@ class ApplyCommandTest {
         String apply = "apply DIR/prod -n team-git";
 
         assertThat(run("reader", 6, "config " + apply + " --dry-run"))
-                .contains("ignored     README.md", "ignored     a-local.yml", "+pool: 10", "PAY/empty file", "4 new")
+                .contains(
+                        "ignored     README.md",
+                        "ignored     a-local.yml",
+                        "+pool: 10",
+                        "PAY/empty file",
+                        "4 new",
+                        "a.yml: untracked in Git")
                 .doesNotContain("hunter2");
         assertThat(config(1, apply)).contains("add --yes");
         assertThat(config(0, apply + " --yes -w json"))
@@ -117,6 +129,8 @@ class ApplyCommandTest {
         assertThat(config(0, apply + " --yes"))
                 .contains("version 2 by root", "(hotfix)", "-pool: 99", "canary release stays");
         assertThat(config(0, "clients a.yml -n team-git")).contains("orders-1", "outdated");
+        assertThat(config(6, apply + " --dry-run")).contains("drift: a canary release for", "blue");
+        config(0, apply + " --yes");
     }
 
     @Test
@@ -244,7 +258,7 @@ class ApplyCommandTest {
                 .at("/changeRequests/0")
                 .asLong();
         assertThat(config(0, apply + " --comment later-commit")).contains("request approve " + id);
-        assertThat(config(0, "request list")).hasLineCount(1);
+        assertThat(config(0, "request list -n team-prod")).hasLineCount(1);
         assertThat(config(0, "request show -w json " + id)).contains("+pool: 1").doesNotContain("hunter2");
         assertThat(config(0, "request show " + id)).contains("--show-secrets").doesNotContain("hunter2");
         assertThat(config(0, "request show --show-secrets " + id)).contains("+password: hunter2", "-a: 1");
@@ -272,5 +286,92 @@ class ApplyCommandTest {
         config(0, apply + " --dry-run");
         run("root", 0, "namespace unprotect team-prod");
         config(0, "del a.yml -n team-prod --yes");
+    }
+
+    private long requestOf(String command) throws IOException {
+        JsonNode result = Json.MAPPER.readTree(
+                config(0, command + " -w json").lines().findFirst().orElseThrow());
+        return (result.has("id") ? result.get("id") : result.requiredAt("/changeRequests/0")).asLong();
+    }
+
+    private void approveAndPublish(long id) {
+        run("bob", 0, "config request approve --yes " + id);
+        config(0, "request publish --yes " + id);
+    }
+
+    @Test
+    void apply_closes_only_the_outdated_requests_of_its_own_directory() throws Exception {
+        CommandRun.runProgram(Map.of(), "", List.of("git", "init", directory.toString()));
+        publish("a.yml?namespace=team-revert", "limit: 100");
+        assertThat(run("root", 0, "namespace protect team-revert")).contains("Warning: ", "alice, bob.");
+        String apply = "apply DIR/one -n team-revert --yes";
+        write("two/b.yml", "b: 1");
+        long otherDirectory = requestOf("apply DIR/two -n team-revert --yes");
+        long manual = requestOf("request create DIR/two/b.yml --name a.yml -n team-revert");
+        write("one/a.yml", "limit: 0");
+        long bad = requestOf(apply);
+        run("bob", 0, "config request approve --yes " + bad);
+        assertThat(config(0, apply)).contains("is approved");
+
+        write("one/a.yml", "limit: 100");
+        assertThat(config(0, apply + " --dry-run"))
+                .contains("no longer matches")
+                .doesNotContain("Closed");
+        write("one/new.yml", "a: 1");
+        long added = requestOf(apply);
+        assertThat(config(1, "request publish --yes " + bad)).contains("already closed");
+        Files.delete(directory.resolve("one/new.yml"));
+        assertThat(config(0, apply)).contains("Closed change request " + added, "request " + manual + " by alice");
+        approveAndPublish(otherDirectory);
+        approveAndPublish(manual);
+    }
+
+    @Test
+    void conflicts_are_resolved_one_document_at_a_time() throws IOException {
+        for (String name : List.of("a", "b", "c", "d", "e")) {
+            publish(name + "?namespace=team-merge", "pool: 10\nx: 1\ny: 1");
+            write(name, "pool: 20\nx: 1\ny: 1");
+        }
+        long id = requestOf("request create DIR/a DIR/b DIR/c --delete d -n team-merge");
+        String update = "request update " + id;
+        config(0, update + " DIR/e --label blue");
+        publish("a?namespace=team-merge", "pool: 15\nx: 1\ny: 1");
+        publish("b?namespace=team-merge", "pool: 10\nx: 1\ny: 2");
+        config(0, "delete c -n team-merge --yes");
+        config(0, "delete d -n team-merge --yes");
+        publish("e/gray?namespace=team-merge&percent=5", "other");
+
+        assertThat(config(1, update + " DIR/a")).contains("--base");
+        for (String step : List.of(" DIR/a --base 2", " DIR/c --base 0", " --drop d", " DIR/e --base 1")) {
+            assertThat(config(1, "request rebase " + id)).contains("--base", "--drop");
+            config(0, update + step);
+        }
+        config(1, "request publish --yes " + id);
+        config(0, "request rebase " + id);
+        config(0, "request publish --yes " + id);
+        assertThat(config(0, "get b -n team-merge")).isEqualTo("pool: 20\nx: 1\ny: 2");
+    }
+
+    @Test
+    void edit_clone_and_import_open_a_request_in_a_protected_namespace() throws IOException {
+        publish("a.yml?namespace=team-source&tags=x", "password: hunter2\n");
+        run("root", 0, "namespace protect team-target");
+        String clone = "clone -n team-source --to-namespace team-target --yes";
+        config(0, clone + " --dry-run");
+        assertThat(config(0, "request list -n team-target")).isEmpty();
+        assertThat(config(0, clone)).contains("must approve").doesNotContain("Cloned");
+        assertThat(config(0, clone + " -w json")).doesNotContain("hunter2");
+        approveAndPublish(requestOf(clone));
+        approveAndPublish(requestOf("edit a.yml -n team-target --yes"));
+        assertThat(config(0, "get a.yml -n team-target")).isEqualTo("password: hunter2\nedited: 1\n");
+        config(0, "export DIR/all.zip -n team-source");
+        approveAndPublish(requestOf("import DIR/all.zip -n team-target --policy overwrite --yes"));
+        assertThat(config(0, "compare -n team-source --to-namespace team-target"))
+                .contains("0 not the same");
+
+        write("a.yml", "canary: 1\n");
+        approveAndPublish(requestOf("request create DIR/a.yml --label blue -n team-target"));
+        approveAndPublish(requestOf("canary edit a.yml -n team-target --yes"));
+        assertThat(config(0, "get a.yml --canary -n team-target")).isEqualTo("canary: 1\nedited: 1\n");
     }
 }

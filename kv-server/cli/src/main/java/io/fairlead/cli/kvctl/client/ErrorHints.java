@@ -3,7 +3,13 @@ package io.fairlead.cli.kvctl.client;
 import io.fairlead.server.rpc.Code;
 
 /** Suggests remedies for common errors. */
-final class ErrorHints {
+public final class ErrorHints {
+    /** The way out of a conflict in a change request. */
+    public static final String RESOLVE_CONFLICT =
+            "add what you want to keep of the published version to your file, then run"
+                    + " 'kvctl config request update ID FILE --base VERSION' ('kvctl config list' shows the version; 0 if it is"
+                    + " deleted), or leave the document out with 'update ID --drop DOCUMENT'";
+
     private ErrorHints() {}
 
     /** The hint to print after the error, if there is one. */
@@ -22,6 +28,9 @@ final class ErrorHints {
         }
         if (reason.contains("user name is empty")) {
             return "authentication is enabled: add --user NAME or --token TOKEN, or run 'kvctl login'";
+        }
+        if (reason.startsWith("cannot merge") && reason.endsWith("the change request")) {
+            return RESOLVE_CONFLICT;
         }
         if (reason.contains("another user must approve")) {
             return "ask a second person to run 'kvctl config request approve'";

@@ -1,7 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
 import static io.fairlead.cli.kvctl.command.ConfigApi.formatDocumentCount;
-import static io.fairlead.cli.kvctl.command.ConfigApi.queryParameter;
 import static io.fairlead.cli.kvctl.command.ConfigApi.replaceControlCharacters;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -39,12 +38,12 @@ import picocli.CommandLine.Parameters;
         name = "apply",
         description =
                 "Makes a namespace match a directory, such as a Git checkout. Checks the syntax, shows the changes, asks,"
-                        + " and publishes them atomically. In a protected namespace it opens a change request.",
+                        + " and publishes them atomically. In a protected namespace it opens a change request, and closes those of your earlier runs.",
         footer = {
             "  kvctl config apply config/prod -n prod --dry-run",
             "  kvctl config apply config/prod -n prod --prune --yes --comment 'commit 1a2b3c'",
             "",
-            "A dry run exits with 6 if there are changes to apply, and with 0 if there are none."
+            "A dry run exits with 6 if there are changes to apply or a file has a canary release, and otherwise with 0."
         })
 public final class ApplyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "DIRECTORY", description = "Has the files NAME, for DEFAULT_GROUP, or GROUP/NAME.")
@@ -80,6 +79,13 @@ public final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--no-validate", description = "Skip the syntax check.")
     boolean skipsValidation;
 
+    @Option(
+            names = "--source",
+            paramLabel = "NAME",
+            description =
+                    "Tells apart the change requests of directories that share a namespace. Default: the path in the Git checkout.")
+    @Nullable String source;
+
     private final CommandContext context;
 
     public ApplyCommand(CommandContext context) {
@@ -94,7 +100,17 @@ public final class ApplyCommand implements Callable<Integer> {
                     CommandException.BAD_OPTION, "--batch-size must be from 1 to " + maxChanges + ", not " + batchSize);
         }
         ConfigApi api = new ConfigApi(context);
-        ApplyPlan plan = new ApplyPlan(api, readDirectory(), scope, prunes, !skipsValidation);
+        DocumentDirectory files = readDirectory();
+        AppliedRequests requests = new AppliedRequests(
+                api,
+                files,
+                namespace(),
+                scope.group,
+                Objects.requireNonNullElse(source, files.pathInCheckout()),
+                prunes);
+        // Before the plan, or a request that is published in between would be missing from both.
+        List<Long> earlier = requests.findEarlier(context);
+        ApplyPlan plan = new ApplyPlan(api, files, scope, prunes, !skipsValidation);
         if (!plan.problems().isEmpty()) {
             throw new CommandException(
                     CommandException.BAD_INPUT,
@@ -111,14 +127,28 @@ public final class ApplyCommand implements Callable<Integer> {
             context.terminal().println(plan.describe());
         }
         try {
-            if (confirmation.isDryRun || plan.changes().isEmpty()) {
+            List<Long> outdated = earlier.stream()
+                    .filter(id -> !requests.matchesAny(id, batches(plan)))
+                    .toList();
+            outdated.forEach(id -> {
+                plan.report().withArray("outdatedRequests").add(id);
+                api.printIfSimpleFormat("Change request " + id + " of an earlier run no longer matches the directory.");
+            });
+            if (confirmation.isDryRun || (plan.changes().isEmpty() && outdated.isEmpty())) {
                 api.printIfSimpleFormat("Nothing was changed" + (confirmation.isDryRun ? " (dry run)." : "."));
-                return plan.changes().isEmpty() ? 0 : CommandException.DRIFT;
+                return confirmation.isDryRun && plan.hasDrift() ? CommandException.DRIFT : 0;
             }
             if (!isSimpleFormat && !confirmation.isConfirmed) {
                 context.terminal().warn(plan.describe());
             }
-            apply(api, plan);
+            boolean isProtected = api.isProtected(namespace());
+            ConfirmationPrompt.confirm(context.terminal(), confirmation.isConfirmed, question(plan, isProtected));
+            // First, so that their space is free, and a failure below does not leave them publishable.
+            outdated.forEach(id -> close(requests, plan, id));
+            List<Long> opened = apply(requests, plan, isProtected);
+            earlier.stream()
+                    .filter(id -> !outdated.contains(id) && !opened.contains(id))
+                    .forEach(id -> close(requests, plan, id));
             return 0;
         } finally {
             if (!isSimpleFormat) {
@@ -178,22 +208,40 @@ public final class ApplyCommand implements Callable<Integer> {
         }
     }
 
-    private void apply(ConfigApi api, ApplyPlan plan) {
+    private String question(ApplyPlan plan, boolean isProtected) {
+        return plan.changes().isEmpty()
+                ? "Close the outdated change requests?"
+                : (isProtected ? "Request a change of " : "Change ")
+                        + formatDocumentCount(plan.changes().size()) + " in namespace " + namespace() + "?";
+    }
+
+    private static void close(AppliedRequests requests, ApplyPlan plan, long id) {
+        requests.close(id);
+        plan.report().withArray("closedRequests").add(id);
+        requests.api().printIfSimpleFormat("Closed change request " + id + ".");
+    }
+
+    private List<List<ApplyPlan.Change>> batches(ApplyPlan plan) {
         List<ApplyPlan.Change> changes = plan.changes();
-        boolean isProtected = api.get("/protection?" + queryParameter("namespace", namespace()))
-                .path("protected")
-                .asBoolean();
-        ConfirmationPrompt.confirm(
-                context.terminal(),
-                confirmation.isConfirmed,
-                (isProtected ? "Request a change of " : "Change ") + formatDocumentCount(changes.size())
-                        + " in namespace " + namespace() + "?");
         int size = Objects.requireNonNullElse(batchSize, changes.size());
-        for (int done = 0; done < changes.size(); done += size) {
-            List<ApplyPlan.Change> batch = changes.subList(done, Math.min(changes.size(), done + size));
+        List<List<ApplyPlan.Change>> batches = new ArrayList<>();
+        for (int from = 0; from < changes.size(); from += size) {
+            batches.add(changes.subList(from, Math.min(changes.size(), from + size)));
+        }
+        return batches;
+    }
+
+    /** Publishes or requests the changes, and returns the IDs of the requests. */
+    private List<Long> apply(AppliedRequests requests, ApplyPlan plan, boolean isProtected) {
+        ConfigApi api = requests.api();
+        List<ApplyPlan.Change> changes = plan.changes();
+        List<Long> opened = new ArrayList<>();
+        int done = 0;
+        for (List<ApplyPlan.Change> batch : batches(plan)) {
             try {
                 if (isProtected) {
-                    JsonNode request = openRequest(api, batch);
+                    JsonNode request = requests.open(batch, comment(), !skipsValidation);
+                    opened.add(request.path("id").asLong());
                     plan.report().withArray("changeRequests").add(request.path("id"));
                     api.printIfSimpleFormat(ChangeRequestText.status(request));
                 } else {
@@ -214,33 +262,24 @@ public final class ApplyCommand implements Callable<Integer> {
                                                 + batch.size()
                                         : ""));
             }
+            done += batch.size();
         }
-        plan.report().put("applied", !isProtected);
+        plan.report().put("applied", !isProtected && done > 0);
+        return opened;
     }
 
     private String comment() {
-        return Objects.requireNonNullElse(confirmation.comment, "kvctl config apply");
-    }
-
-    private JsonNode openRequest(ConfigApi api, List<ApplyPlan.Change> changes) {
-        ObjectNode body =
-                Json.MAPPER.createObjectNode().put("namespace", namespace()).put("comment", comment());
-        changes.forEach(change -> body.withArray("changes")
-                .add(change.toJson("canary")
-                        .put("base", change.base())
-                        .put("action", change.fields() == null ? "delete" : "publish")));
-        return post(api, ConfigApi.ROOT + ChangeRequestCommands.PATH, body);
+        return Objects.requireNonNullElse(confirmation.comment, AppliedRequests.DEFAULT_COMMENT);
     }
 
     private JsonNode release(ConfigApi api, List<ApplyPlan.Change> changes) {
         ObjectNode body = Json.MAPPER.createObjectNode().put("why", comment());
         changes.forEach(change -> body.withArray(change.fields() == null ? "deletions" : "documents")
                 .add(change.toJson("knownCanary").put("namespace", namespace()).put("known", change.base())));
-        return post(api, RegistryApi.ROOT + "/releases", body);
-    }
 
-    private JsonNode post(ConfigApi api, String path, ObjectNode body) {
         return api.sendChangeWithoutRetry(
-                "POST", path + "?validate=" + !skipsValidation, body.toString().getBytes(StandardCharsets.UTF_8));
+                "POST",
+                RegistryApi.ROOT + "/releases?validate=" + !skipsValidation,
+                body.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

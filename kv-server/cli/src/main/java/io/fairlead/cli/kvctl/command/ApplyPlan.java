@@ -51,6 +51,7 @@ final class ApplyPlan {
     }
 
     private final ConfigApi api;
+    private final DocumentDirectory directory;
     private final boolean validates;
     private final List<Change> changes = new ArrayList<>();
     private final List<String> problems;
@@ -60,6 +61,7 @@ final class ApplyPlan {
 
     ApplyPlan(ConfigApi api, DocumentDirectory directory, NamespaceOptions scope, boolean prunes, boolean validates) {
         this.api = api;
+        this.directory = directory;
         this.validates = validates;
         this.problems = new ArrayList<>(directory.problems());
         Stream.of("new", "changed", "deleted", "unchanged", "kept").forEach(outcome -> counts.put(outcome, 0));
@@ -96,6 +98,11 @@ final class ApplyPlan {
         return changes;
     }
 
+    /** Returns whether some clients get another text than the directory has. */
+    boolean hasDrift() {
+        return !changes.isEmpty() || report.has("canaries");
+    }
+
     List<String> problems() {
         return problems;
     }
@@ -119,11 +126,21 @@ final class ApplyPlan {
         ContentType type = NacosTypes.storedType(
                 id, file.type().isEmpty() ? present.path("type").asText() : file.type());
         List<String> notes = isNew ? new ArrayList<>() : changedDetails(file, type, present);
+        if (present.has("gray")) {
+            report.withArray("canaries").add(id.path());
+        }
         // Git converts line endings on Windows, so two checkouts of one commit would otherwise undo each other.
         if (!isNew
                 && notes.isEmpty()
                 && before.replace("\r\n", "\n").equals(file.content().replace("\r\n", "\n"))) {
-            addRow("unchanged", id, hasSameDigest ? List.of() : List.of("only the line endings differ"));
+            if (!hasSameDigest) {
+                notes.add("only the line endings differ");
+            }
+            if (present.has("gray")) {
+                notes.add("drift: a canary release for " + DocumentRef.describeCanaryRule(present.path("gray"))
+                        + " is active; promote or withdraw it");
+            }
+            addRow("unchanged", id, notes);
             return;
         }
         if (validates) {
@@ -141,6 +158,9 @@ final class ApplyPlan {
         }
         if (present.has("gray")) {
             notes.add("the canary release stays, and its clients do not get the new version");
+        }
+        if (directory.isUntracked(file)) {
+            notes.add("untracked in Git");
         }
         addRow(isNew ? "new" : "changed", id, notes).put("diff", diff);
         ObjectNode fields = Json.MAPPER

@@ -63,11 +63,21 @@ public final class ChangeRequestCommands {
             @Mixin RequestedChanges options) {
         List<ObjectNode> changes = options.read(context, files, location.group);
         RequestedChanges.require(!changes.isEmpty(), "missing change: add a FILE, --delete or --promote");
-        ObjectNode body = bodyWith("comment", options.comment)
-                .put("namespace", Objects.requireNonNullElse(location.namespace, DocumentId.DEFAULT_NAMESPACE));
-        body.putArray("changes").addAll(changes);
         ConfigApi api = new ConfigApi(context);
-        printDetails(api, send(api, "POST", "?validate=" + !options.skipsValidation, body));
+        printDetails(api, open(api, location.namespace, options.comment, changes, !options.skipsValidation));
+    }
+
+    /** Opens a change request, or finds the caller's open one with the same changes. */
+    static JsonNode open(
+            ConfigApi api,
+            @Nullable String namespace,
+            @Nullable String comment,
+            Iterable<? extends JsonNode> changes,
+            boolean validates) {
+        ObjectNode body = bodyWith("comment", comment)
+                .put("namespace", Objects.requireNonNullElse(namespace, DocumentId.DEFAULT_NAMESPACE));
+        changes.forEach(change -> body.withArray("changes").add(change));
+        return send(api, "POST", "?validate=" + validates, body);
     }
 
     @Command(description = "Lists change requests, the newest first.", footer = "  kvctl config request list -n prod")
@@ -91,6 +101,9 @@ public final class ChangeRequestCommands {
         ConfigActivityCommands.printRows(
                 api, found, "requests", "id", "namespace", "state", "author", "updated", "comment");
         ConfigActivityCommands.warnIfPartial(context, found, "requests");
+        if (namespace != null && !namespace.isBlank()) {
+            api.warnAboutProtection(namespace);
+        }
     }
 
     @Command(description = "Shows a change request with its diff.", footer = "  kvctl config request show 12")
@@ -108,23 +121,33 @@ public final class ChangeRequestCommands {
 
     @Command(
             description = "Adds or replaces changes of a request, and keeps its others. This voids an approval.",
-            footer = "  kvctl config request update 12 orders.yml")
+            footer = {
+                "  kvctl config request update 12 orders.yml",
+                "  kvctl config request update 12 orders.yml --base 7"
+            })
     void update(
             @Mixin RequestRef reference,
             @Parameters(index = "1..*", paramLabel = "FILE", arity = "0..*", description = "The files to publish.")
                     @Nullable List<Path> files,
             @Option(names = "--group", paramLabel = "NAME", description = "The group. Default: DEFAULT_GROUP.")
                     @Nullable String group,
+            @Option(
+                            names = "--drop",
+                            paramLabel = "DOCUMENT",
+                            description = "Take this document out of the request. May be repeated.")
+                    @Nullable List<String> dropped,
             @Mixin RequestedChanges options) {
         List<ObjectNode> changes = options.read(context, files, group);
         RequestedChanges.require(
-                !changes.isEmpty() || options.comment != null,
-                "missing change: add a FILE, --delete, --promote or --comment");
+                !changes.isEmpty() || dropped != null || options.comment != null,
+                "missing change: add a FILE, --delete, --promote, --drop or --comment");
         ConfigApi api = new ConfigApi(context);
         JsonNode request = reference.fetch(api);
         ObjectNode body = bodyWith("comment", options.comment).set("revision", request.path("revision"));
-        if (!changes.isEmpty()) {
-            body.putArray("changes").addAll(RequestedChanges.addTo(request, changes));
+        if (!changes.isEmpty() || dropped != null) {
+            body.putArray("changes")
+                    .addAll(RequestedChanges.addTo(
+                            request, changes, group, Objects.requireNonNullElse(dropped, List.of())));
         }
         printDetails(api, send(api, "PUT", "/" + reference.id + "?validate=" + !options.skipsValidation, body));
     }
@@ -215,7 +238,7 @@ public final class ChangeRequestCommands {
                 body.set("revision", request.path("revision")));
     }
 
-    private static JsonNode send(ConfigApi api, String method, String suffix, ObjectNode body) {
+    static JsonNode send(ConfigApi api, String method, String suffix, ObjectNode body) {
         return api.sendChangeWithoutRetry(
                 method, ConfigApi.ROOT + PATH + suffix, body.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -225,7 +248,7 @@ public final class ChangeRequestCommands {
         printStatus(api, request);
     }
 
-    private static void printStatus(ConfigApi api, JsonNode request) {
+    static void printStatus(ConfigApi api, JsonNode request) {
         // The output ends up in CI logs, so it has only the masked diffs.
         request.path("changes").forEach(change -> ((ObjectNode) change).remove(List.of("content", "baseContent")));
         String[] columns = {"id", "revision", "namespace", "state", "author", "comment"};

@@ -28,6 +28,12 @@ final class ChangeRequestText {
         if (request.path("stale").asBoolean()) {
             return line + " Its documents have changed since: kvctl config request rebase " + id;
         }
+        if (state.equals("open")
+                && request.path("protected").asBoolean()
+                && request.path("approvalsNeeded").asInt() > 1) {
+            return line + " It has " + request.path("approvals").size() + " of the 2 approvals that a token with a role"
+                    + " needs unless it was created with --pipeline: kvctl config request approve " + id;
+        }
         return state.equals("open") && request.path("protected").asBoolean()
                 ? line + " A second person must approve it: kvctl config request approve " + id
                 : line + " To publish it: kvctl config request publish " + id;
@@ -45,13 +51,20 @@ final class ChangeRequestText {
                             .asText());
         }
         lines.add("Comment: " + request.path("comment").asText());
-        addDecision(lines, "Approved", request.path("approval"));
+        if (request.has("approvals")) {
+            request.path("approvals").forEach(approval -> addDecision(lines, "Approved", approval));
+        } else {
+            addDecision(lines, "Approved", request.path("approval"));
+        }
         addDecision(
                 lines,
                 request.path("overridden").asBoolean()
                         ? "Published by override"
                         : request.path("state").asText().equals("closed") ? "Closed" : "Published",
                 request.path("closing"));
+        if (request.has("closing") && !request.at("/changes/0").has("diff")) {
+            lines.add("The texts were deleted to stay within the quota.");
+        }
         for (JsonNode change : request.path("changes")) {
             long base = change.path("base").asLong();
             lines.add(String.format(

@@ -87,6 +87,34 @@ final class ConfigApi {
         return http.sendWithLongTimeout("POST", ROOT + path, text.getBytes(StandardCharsets.UTF_8), true);
     }
 
+    /** Returns the preview of an import or clone again, with the changes for a change request. */
+    JsonNode previewWithChanges(String request, byte[] body) {
+        return http.sendWithLongTimeout("POST", request + "&changes=true", body, true);
+    }
+
+    /** Returns the protection of a namespace; nothing if the member is too old to know it. */
+    private JsonNode protection(String namespace) {
+        try {
+            return get("/protection?" + queryParameter("namespace", namespace));
+        } catch (CallException e) {
+            if (!e.isUnsupported()) {
+                throw e;
+            }
+            return Json.MAPPER.missingNode();
+        }
+    }
+
+    boolean isProtected(String namespace) {
+        return protection(namespace).path("protected").asBoolean();
+    }
+
+    /** Prints what weakens the protection of a namespace. The server tells only its administrators. */
+    void warnAboutProtection(String namespace) {
+        protection(namespace)
+                .path("warnings")
+                .forEach(warning -> context.terminal().warn("Warning: " + replaceControlCharacters(warning.asText())));
+    }
+
     String getText(String path) {
         return http.download(ROOT + path, null);
     }
@@ -111,6 +139,25 @@ final class ConfigApi {
             Confirmation options,
             Consumer<JsonNode> print,
             Function<JsonNode, String> promptFor) {
+        return previewAndApply(
+                method,
+                path,
+                body,
+                options,
+                print,
+                promptFor,
+                request -> sendChangeWithoutRetry(method, request + "&apply", body));
+    }
+
+    /** Like the other method, but {@code apply} makes the change, given the path of the confirmed preview. */
+    Optional<JsonNode> previewAndApply(
+            String method,
+            String path,
+            byte[] body,
+            Confirmation options,
+            Consumer<JsonNode> print,
+            Function<JsonNode, String> promptFor,
+            Function<String, JsonNode> apply) {
         String request = ROOT + path + queryParameter("comment", options.comment);
         JsonNode preview = http.sendWithLongTimeout(method, request, body, true);
         boolean isSimpleFormat = context.options().outputFormat.equals("simple");
@@ -130,10 +177,8 @@ final class ConfigApi {
                 }
                 ConfirmationPrompt.confirm(context.terminal(), options.isConfirmed, prompt);
                 try {
-                    last = sendChangeWithoutRetry(
-                            method,
-                            request + bases + "&apply&plan=" + last.path("plan").asText(),
-                            body);
+                    last = apply.apply(
+                            request + bases + "&plan=" + last.path("plan").asText());
                     return Optional.of(last);
                 } catch (CommandException e) {
                     // After other conflicts, some batches may have been written.

@@ -11,12 +11,14 @@ import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.file.FileErrors;
 import io.fairlead.cli.kvctl.file.TempPath;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.service.configcenter.DocumentId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import java.util.zip.ZipFile;
 import org.jspecify.annotations.Nullable;
@@ -253,7 +255,7 @@ public final class ConfigCommands {
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "cannot read " + file + ": " + FileErrors.describe(e));
         }
-        importOrClone("/import" + scope.toQueryString(), archive, options, "Imported");
+        importOrClone("/import" + scope.toQueryString(), archive, scope.namespace, options, "Imported");
     }
 
     @Command(
@@ -276,28 +278,46 @@ public final class ConfigCommands {
         importOrClone(
                 "/clone" + scope.toQueryString() + target.toQueryParameters() + selection,
                 new byte[0],
+                target.namespace == null ? scope.namespace : target.namespace,
                 options,
                 "Cloned");
     }
 
-    private void importOrClone(String path, byte[] body, TransferOptions options, String pastTenseVerb) {
+    private void importOrClone(
+            String path, byte[] body, @Nullable String target, TransferOptions options, String pastTenseVerb) {
         ConfigApi api = new ConfigApi(context);
+        String namespace = Objects.requireNonNullElse(target, DocumentId.DEFAULT_NAMESPACE);
+        boolean isProtected = !namespace.isBlank() && api.isProtected(namespace);
+        String comment = Objects.requireNonNullElse(options.confirmation.comment, pastTenseVerb + " with kvctl");
         api.previewAndApply(
                         "POST",
                         path + queryParameter("policy", options.policy) + "&diff=true",
                         body,
                         options.confirmation,
                         report -> printTransferReport(api, report),
-                        ConfigCommands::confirmationPrompt)
+                        preview -> confirmationPrompt(preview, isProtected ? "Request a change of " : "Publish "),
+                        request -> isProtected
+                                ? openRequest(
+                                        api, (ObjectNode) api.previewWithChanges(request, body), namespace, comment)
+                                : api.sendChangeWithoutRetry("POST", request + "&apply", body))
+                .filter(report -> !isProtected)
                 .ifPresent(report -> api.printIfSimpleFormat(
                         pastTenseVerb + " " + formatDocumentCount(countNewAndChanged(report)) + "."));
+    }
+
+    /** Moves the unmasked changes of a report into a request. Like a direct transfer, it accepts any syntax. */
+    private static JsonNode openRequest(ConfigApi api, ObjectNode report, String namespace, String comment) {
+        JsonNode request = ChangeRequestCommands.open(api, namespace, comment, report.remove("changes"), false);
+        api.printIfSimpleFormat(ChangeRequestText.status(request));
+        report.putArray("changeRequests").add(request.path("id"));
+        return report;
     }
 
     private static long countNewAndChanged(JsonNode report) {
         return report.at("/counts/new").asLong() + report.at("/counts/changed").asLong();
     }
 
-    private static String confirmationPrompt(JsonNode preview) {
+    private static String confirmationPrompt(JsonNode preview, String action) {
         long conflicts = preview.at("/counts/conflict").asLong();
         if (conflicts > 0) {
             throw new CommandException(
@@ -305,9 +325,7 @@ public final class ConfigCommands {
                     "nothing was changed: the target has " + formatDocumentCount(conflicts) + " in another state"
                             + "\n  add --policy skip to keep the target's, or --policy overwrite to replace them");
         }
-        return countNewAndChanged(preview) == 0
-                ? ""
-                : "Publish " + formatDocumentCount(countNewAndChanged(preview)) + "?";
+        return countNewAndChanged(preview) == 0 ? "" : action + formatDocumentCount(countNewAndChanged(preview)) + "?";
     }
 
     private static void printTransferReport(ConfigApi api, JsonNode report) {

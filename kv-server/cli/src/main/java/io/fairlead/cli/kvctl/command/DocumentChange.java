@@ -10,12 +10,15 @@ import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.file.FileErrors;
 import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
+import io.fairlead.server.common.Json;
+import io.fairlead.server.service.configcenter.DocumentId;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,9 @@ final class DocumentChange {
 
     @Mixin
     ConfigApi.Confirmation confirmation = new ConfigApi.Confirmation();
+
+    /** Whether the edited text goes into a change request, because the namespace is protected. */
+    private boolean opensRequest;
 
     private boolean showDiffAndConfirm(CommandContext context, String diff, String question) {
         ConfigApi api = new ConfigApi(context);
@@ -205,14 +211,17 @@ final class DocumentChange {
             if (!showDiffAndConfirm(
                     context,
                     document.mergeDiff(merge, text.equals(draft.text) ? "edited" : "merged"),
-                    "Publish " + document
+                    (opensRequest ? "Open a change request to publish " : "Publish ")
+                            + document
                             + (rule == null
                                     ? " to all clients?"
                                     : " for " + DocumentRef.describeCanaryRule(rule) + "?"))) {
                 return false;
             }
             try {
-                if (rule == null) {
+                if (opensRequest) {
+                    openRequest(api, merge, rule, draft.validates);
+                } else if (rule == null) {
                     printNewVersion(
                             context, sendIfVersionUnchanged(api, "PUT", "", parameters, merge.path("version"), text));
                 } else {
@@ -228,6 +237,25 @@ final class DocumentChange {
                 reportConcurrentChange(context, e, attempt);
             }
         }
+    }
+
+    private void openRequest(ConfigApi api, JsonNode merge, @Nullable JsonNode canaryRule, boolean validates) {
+        ObjectNode change = Json.MAPPER
+                .createObjectNode()
+                .put("group", document.location.group)
+                .put("name", document.name)
+                .put("base", merge.path("version").asLong())
+                .put("content", merge.path("content").asText());
+        if (canaryRule != null) {
+            change.put("action", "canary")
+                    .put("canary", merge.path("canaryVersion").asLong())
+                    .put("type", merge.path("type").asText())
+                    .set("rule", canaryRule.<ObjectNode>deepCopy().retain("labels", "addresses", "percent"));
+        }
+        ChangeRequestCommands.printStatus(
+                api,
+                ChangeRequestCommands.open(
+                        api, document.location.namespace, confirmation.comment, List.of(change), validates));
     }
 
     /** Merges publications that arrive meanwhile, but never promotes another canary release than the one shown first. */
@@ -339,6 +367,11 @@ final class DocumentChange {
     void edit(CommandContext context, boolean validates, boolean isCanary) {
         ConfigApi api = new ConfigApi(context);
         JsonNode current = isCanary ? document.requireCanary(document.fetchCurrent(api)) : readIfPublished(api);
+        opensRequest =
+                api.isProtected(Objects.requireNonNullElse(document.location.namespace, DocumentId.DEFAULT_NAMESPACE));
+        if (opensRequest) {
+            context.terminal().warn("Note: the namespace is protected, so your edit becomes a change request.");
+        }
         Draft draft = new Draft(
                 current.path("content").asText(),
                 current.path("type").textValue(),

@@ -126,6 +126,7 @@ public final class NamespaceCommands {
             footer = "  kvctl namespace protect prod")
     void protect(@Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id) {
         changeProtection("PUT", id, "is protected: changes need the approval of a second person.");
+        new ConfigApi(context).warnAboutProtection(id);
     }
 
     @Command(

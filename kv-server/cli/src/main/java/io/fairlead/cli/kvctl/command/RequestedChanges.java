@@ -2,6 +2,7 @@ package io.fairlead.cli.kvctl.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.fairlead.cli.kvctl.client.ErrorHints;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.service.configcenter.DocumentId;
@@ -93,8 +94,12 @@ final class RequestedChanges {
         return changes;
     }
 
-    /** Adds changes to those of a request. A change keeps the base of the one that it replaces, and a new text its other fields too. */
-    static List<ObjectNode> addTo(JsonNode request, List<ObjectNode> changes) {
+    /**
+     * Returns the changes of a request without the dropped documents, and with new changes. Unless it states a base, a change
+     * keeps that of the one that it replaces. A new text keeps the other fields too.
+     */
+    static List<ObjectNode> addTo(
+            JsonNode request, List<ObjectNode> changes, @Nullable String group, List<String> dropped) {
         Map<List<JsonNode>, ObjectNode> all = new LinkedHashMap<>();
         for (JsonNode old : request.path("changes")) {
             ObjectNode copy = old.deepCopy();
@@ -110,17 +115,43 @@ final class RequestedChanges {
                     "description",
                     "tags",
                     "application");
-            all.put(
-                    List.of(old.path("group"), old.path("name")),
-                    isDeletion(copy) ? copy.remove(List.of("content", "type")) : copy);
+            all.put(keyOf(old), isDeletion(copy) ? copy.remove(List.of("content", "type")) : copy);
         }
+        for (String document : dropped) {
+            require(
+                    all.remove(keyOf(change(group, document))) != null,
+                    "--drop: the request has no document " + document + " in this group");
+        }
+        require(!all.isEmpty() || !changes.isEmpty(), "no change would be left: use 'kvctl config request close'");
         for (ObjectNode change : changes) {
+            ObjectNode replaced = all.get(keyOf(change));
+            if (replaced != null && change.has("base")) {
+                replaced.remove("canary"); // The author has seen the present state of the document.
+            } else if (replaced != null) {
+                requireCurrent(request, change);
+            }
             all.merge(
-                    List.of(change.path("group"), change.path("name")),
+                    keyOf(change),
                     change,
                     (old, now) -> (isDeletion(old) || now.has("action") ? old.retain("base") : old).setAll(now));
         }
         return List.copyOf(all.values());
+    }
+
+    private static void requireCurrent(JsonNode request, JsonNode change) {
+        if (request.path("changes")
+                .valueStream()
+                .anyMatch(old ->
+                        keyOf(old).equals(keyOf(change)) && old.path("stale").asBoolean())) {
+            throw new CommandException(
+                    CommandException.FAILED,
+                    "version conflict: " + change.path("name").asText()
+                            + " has changed since the request was written\n  " + ErrorHints.RESOLVE_CONFLICT);
+        }
+    }
+
+    private static List<JsonNode> keyOf(JsonNode change) {
+        return List.of(change.path("group"), change.path("name"));
     }
 
     private static boolean isDeletion(JsonNode change) {

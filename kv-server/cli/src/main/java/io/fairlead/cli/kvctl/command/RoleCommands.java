@@ -118,8 +118,10 @@ public final class RoleCommands {
             @Parameters(index = "0", paramLabel = "ROLE", description = "The name of the role.") String role,
             @Parameters(
                             index = "1",
-                            paramLabel = "read|write|admin",
-                            description = "The access to allow. admin also allows managing access to one namespace.")
+                            paramLabel = "read|write|approve|admin",
+                            description =
+                                    "The access to allow; each includes those before it. Once a role has approve, other writers no longer approve"
+                                            + " change requests for these documents. admin allows managing access to one namespace.")
                     String access,
             @Parameters(index = "2", paramLabel = "TYPE", description = ResourceArguments.TYPES) String type,
             @Parameters(
@@ -148,8 +150,12 @@ public final class RoleCommands {
         JsonNode grant = api.sendWriteRequest("POST", grantsPath(role), request.put("access", access));
         api.printSingleResult(
                 grant,
-                "Role " + role + " may " + grant.path("access").asText().replace("admin", "administer") + " "
-                        + ResourceArguments.describe(grant));
+                "Role " + role + " may "
+                        + grant.path("access")
+                                .asText()
+                                .replace("admin", "administer")
+                                .replace("approve", "write and approve")
+                        + " " + ResourceArguments.describe(grant));
     }
 
     @Command(
@@ -170,7 +176,7 @@ public final class RoleCommands {
             revokePermission(role, type, names == null ? null : names.get(0), resource.isPrefix, resource.isFromKey);
             return;
         }
-        if (type.equals("read") || type.equals("write") || type.equals("admin")) {
+        if (type.matches("read|write|approve|admin")) {
             throw CommandException.badArguments("'role revoke' removes the whole grant: omit '" + type
                     + "'\n  to keep read access, grant it again with 'read'");
         }

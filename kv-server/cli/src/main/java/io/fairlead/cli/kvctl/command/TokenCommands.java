@@ -64,6 +64,11 @@ public final class TokenCommands {
                             description = "The lifetime of the token, such as 90d or 720h. Default: no expiry.")
                     @Nullable String ttl,
             @Option(
+                            names = "--pipeline",
+                            description =
+                                    "With --role: its change requests count as yours, and need one approval instead of two. Keep it from the approvers.")
+                    boolean isPipeline,
+            @Option(
                             names = "--from-file",
                             paramLabel = "FILE",
                             description = "Import an existing value, such as a Consul token, from a file. With -, read"
@@ -90,6 +95,9 @@ public final class TokenCommands {
         // Members of earlier releases refuse these fields, even if they are null.
         if (namespace != null || group != null) {
             request.put("namespace", namespace).put("group", group);
+        }
+        if (isPipeline) {
+            request.put("pipeline", true);
         }
         if (file != null) {
             api.printSingleResult(api.sendWriteRequest("POST", "/tokens", request), "Token " + name + " imported");
@@ -137,6 +145,9 @@ public final class TokenCommands {
             columns.addAll(List.of("namespace", "group"));
         }
         columns.add("last used");
+        if (all.findValue("pipeline") != null) {
+            columns.add("pipeline");
+        }
         api.printRows(
                 all,
                 all.path("tokens").valueStream().map(TokenCommands::tokenRow).toList(),
@@ -146,6 +157,7 @@ public final class TokenCommands {
     private static JsonNode tokenRow(JsonNode token) {
         String expires = token.path("expires").asText("never");
         return token.<ObjectNode>deepCopy()
+                .put("pipeline", token.has("pipeline") ? "pipeline" : "")
                 .put("last used", token.path("lastUsed").asText("no recorded use"))
                 .put("expires", token.path("expired").asBoolean() ? expires + " (expired)" : expires);
     }

@@ -6,6 +6,7 @@ import io.fairlead.server.service.configcenter.DecodedText;
 import io.fairlead.server.service.configcenter.DocumentDetails;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.environment.ArchiveMetadata;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ public final class DocumentDirectory {
     private final @Nullable String group;
     private final Predicate<String> exclusions;
     private final GitCheckout checkout;
+    private final String pathInCheckout;
     private final Map<String, ArchiveMetadata.Item> metadata = new HashMap<>();
     private final Map<String, String> applications = new HashMap<>();
     private final Map<DocumentId, Entry> documents = new LinkedHashMap<>();
@@ -60,6 +62,10 @@ public final class DocumentDirectory {
         this.group = group;
         this.exclusions = exclusions;
         this.checkout = GitCheckout.of(source.path(), source.notes());
+        this.pathInCheckout = checkout.root()
+                .relativize(source.path().toRealPath())
+                .toString()
+                .replace(File.separatorChar, '/');
         readMetadata(ArchiveMetadata.FILE, text -> metadata.putAll(ArchiveMetadata.parse(text)));
         readMetadata(ArchiveMetadata.OLD_FILE, text -> applications.putAll(ArchiveMetadata.parseOld(text)));
         List<String> names = list(source.path());
@@ -84,9 +90,24 @@ public final class DocumentDirectory {
         return problems;
     }
 
+    /** Returns a path that is the same in every checkout; empty at the top of one, and outside Git. */
+    public String pathInCheckout() {
+        return pathInCheckout;
+    }
+
+    /** Returns whether a file is in a Git checkout but was never added, as are the leftovers of a merge. */
+    public boolean isUntracked(Entry entry) {
+        return checkout.untracked().contains(entry.file);
+    }
+
     /** Returns whether a file for this document would be ignored, so that its absence is no reason to delete it. */
     public boolean ignores(DocumentId id) {
-        return Stream.of(id.group(), id.path(), id.name()).anyMatch(this::isIgnored) || ignored.contains(id.group());
+        return excludes(id) || ignored.contains(id.group());
+    }
+
+    /** Like {@link #ignores}, but only by name, and not because the subdirectory of the group is empty. */
+    public boolean excludes(DocumentId id) {
+        return Stream.of(id.group(), id.path(), id.name()).anyMatch(this::isIgnored);
     }
 
     private boolean isIgnored(String path) {

@@ -16,21 +16,22 @@ import java.util.stream.Stream;
  *
  * @param root the top of the checkout, or the directory itself if it is in none
  * @param ignored the files and subdirectories that Git ignores, relative to the directory
+ * @param untracked the other files that Git does not track, likewise
  */
-record GitCheckout(Path root, Set<String> ignored) {
+record GitCheckout(Path root, Set<String> ignored, Set<String> untracked) {
     static GitCheckout of(Path directory, Consumer<String> notes) throws IOException {
         Path real = directory.toRealPath();
         for (Path root = real; root != null; root = root.getParent()) {
             if (Files.exists(root.resolve(".git"))) {
                 try {
-                    return new GitCheckout(root, listIgnored(real));
+                    return new GitCheckout(root, listIgnored(real), listUntracked(real));
                 } catch (IOException e) {
                     notes.accept("Note: .gitignore is not applied: " + e.getMessage());
-                    return new GitCheckout(root, Set.of());
+                    return new GitCheckout(root, Set.of(), Set.of());
                 }
             }
         }
-        return new GitCheckout(real, Set.of());
+        return new GitCheckout(real, Set.of(), Set.of());
     }
 
     /** A committed link must not publish other files of the machine, or the credentials in {@code .git}. */
@@ -47,6 +48,12 @@ record GitCheckout(Path root, Set<String> ignored) {
         return Arrays.stream(
                         git(directory, "ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
                                 .split("/?\0"))
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> listUntracked(Path directory) throws IOException {
+        return Arrays.stream(git(directory, "ls-files", "-z", "--others", "--exclude-standard")
+                        .split("\0", -1))
                 .collect(Collectors.toSet());
     }
 
