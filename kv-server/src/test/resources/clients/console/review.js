@@ -189,6 +189,38 @@ async function maskSecrets({ bob }) {
   }
 }
 
+async function reviewTokenRequest({ root, bob }) {
+  const created = JSON.parse(await send('POST', '/auth/v1/tokens', JSON.stringify({ name: 'application', role: 'bob' })));
+  await fetch(`${base}/config/v1/change-requests`, {
+    method: 'POST', headers: { authorization: `Bearer ${created.token}` },
+    body: JSON.stringify({ namespace: 'prod', comment: 'from a token', changes: [{ name: 'new.yml', content: 'a: 1' }] }),
+  });
+  await bob.page.goto(`${base}/ui/#/requests?namespace=prod`);
+  await bob.link(/from a token/).click();
+  await bob.button('Approve').click();
+  await bob.confirm('Approve');
+  await bob.sees('Approved by');
+  await bob.sees('two users must approve');
+  await bob.look('second-approval');
+  await root.page.goto(`${base}/ui/#/requests?namespace=prod`);
+  await root.sees('can write documents: application.');
+  await root.look('protection-warning');
+  await root.go('Access');
+  await root.button('New token').click();
+  await root.fill({ Name: 'deploy', Permissions: 'Those of the role bob' });
+  await root.dialog.getByRole('checkbox').check();
+  await root.look('pipeline-token');
+  await root.button('Create').click();
+  await root.sees('Copy the token now');
+  await root.page.keyboard.press('Escape');
+  await root.row('deploy', 'pipeline', 'created by root').waitFor();
+  await root.button('Grant permission', root.row('alice')).click();
+  await root.fill({ 'Resource type': 'namespace', Permission: 'approve' });
+  await root.look('approve-grant');
+  await root.confirm('Grant');
+  await root.row('alice', 'write and approve').first().waitFor();
+}
+
 async function setQuota({ root, bob }) {
   await root.go('Quotas');
   await root.button('Edit').click();
@@ -211,7 +243,7 @@ run(async (browser) => {
     users[name] = await User.open(browser, `${base}/ui/#/requests?namespace=prod`, pictures);
     await users[name].signIn(name, name);
   }
-  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose, setQuota]) {
+  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose, reviewTokenRequest, setQuota]) {
     await task(users);
     console.log(task.name);
   }

@@ -72,6 +72,7 @@ export function GrantPermission({ role, namespaces, identity, ...form }) {
   const [namespace, namespaceControls] = useTarget(t('Namespace'), root ? [...namespaces, '*'] : administers,
     root || administers.includes(here().namespace) ? here().namespace : administers[0]);
   const hasNamespace = IN_NAMESPACE.includes(type);
+  const hasDocuments = hasNamespace && type !== 'service';
   const run = ({ access, name, group, delegate, grantee = role }) => {
     if (type === 'etcd') {
       const perm = { permType: access === 'read' ? 'READ' : 'READWRITE', key: base64(bytesOf(name)), range_end: base64(endOf(bytesOf(name))) };
@@ -90,15 +91,17 @@ export function GrantPermission({ role, namespaces, identity, ...form }) {
     ${type !== 'namespace' && html`<${Field} key="name" label=${t('Name')} name="name" required
       hint=${hasNamespace || type === 'node' ? t('A trailing * makes the name a prefix, and * alone means all.') : undefined} />`}
     <${Choice} label=${t('Permission')} name="access" options=${[['read', t('read')], ['write', t('read and write')],
-      ...root && type === 'namespace' ? [['admin', t('administer')]] : []]} />
+      ...hasDocuments ? [['approve', t('write and approve')]] : [], ...root && type === 'namespace' ? [['admin', t('administer')]] : []]} />
+    ${hasDocuments && html`<p><small>${t('Once a role may approve for a document, other writers no longer can.')}</small></p>`}
     ${type !== 'etcd' && (root || !role || administers.length > 1) && html`<${Check} name="delegate" label=${t('Delegate: the administrators of this role may pass the grant on')} />`}
   <//>`;
 }
 
 export function CreateToken({ identity, users, roles, onChanged, onClose }) {
   const [token, setToken] = useState();
-  const create = async ({ name, owner, ttl }) => {
-    setToken((await json('POST', auth(['tokens']), { body: JSON.stringify({ name, ttl: ttl || undefined, ...JSON.parse(owner) }) })).token);
+  const [hasRole, setHasRole] = useState(false);
+  const create = async ({ name, owner, ttl, pipeline }) => {
+    setToken((await json('POST', auth(['tokens']), { body: JSON.stringify({ name, ttl: ttl || undefined, pipeline: pipeline && true, ...JSON.parse(owner) }) })).token);
     await onChanged();
     return KEEP_OPEN;
   };
@@ -106,8 +109,10 @@ export function CreateToken({ identity, users, roles, onChanged, onClose }) {
     ? html`<${Dialog} key="value" title=${t('New token')} onClose=${onClose}><p>${t('Copy the token now. It cannot be shown again.')}</p><pre class="value">${token}</pre><//>`
     : html`<${Dialog} key="form" title=${t('New token')} action=${t('Create')} onDone=${create} onClose=${onClose}>
       <${Field} label=${t('Name')} name="name" required autofocus />
-      <${Choice} label=${t('Permissions')} name="owner" required options=${[identity.root || identity.user.startsWith('token:') ? ['', t('Choose…')] : ['{}', t('My own')],
+      <${Choice} label=${t('Permissions')} name="owner" required onChange=${(owner) => setHasRole(Boolean(owner && JSON.parse(owner).role))}
+        options=${[identity.root || identity.user.startsWith('token:') ? ['', t('Choose…')] : ['{}', t('My own')],
         ...roles.map((role) => [JSON.stringify({ role }), t('Those of the role {0}', role)]), ...(identity.root ? users : []).map(({ name }) => [JSON.stringify({ user: name }), t('Those of the user {0}', name)])]} />
+      ${hasRole && html`<${Check} name="pipeline" label=${t('Pipeline: its change requests count as mine, and need one approval instead of two. Keep it from the approvers.')} />`}
       <${Choice} label=${t('Expires')} name="ttl" options=${[...[90, 7, 30, 365].map((days) => [`${days}d`, t('after {0} days', days)]), ['', t('never')]]} /><//>`;
 }
 

@@ -13,14 +13,14 @@ export const loadDocument = (place, query) => json('GET', addressOf(place, [], {
 /** Merges the changes after version `from` into a text. It stores nothing. */
 export const merge = (place, from, text, query) => json('POST', addressOf(place, ['merge'], { from, ...query }), { body: text });
 
-export const protection = async (method, namespace) => (await json(method, path(['config', 'v1', 'protection'], { namespace }))).protected;
+export const protection = (method, namespace) => json(method, path(['config', 'v1', 'protection'], { namespace }));
 
 export const callRequests = (method, below, query, body) => json(method, path(['config', 'v1', 'change-requests', ...below], query),
   body && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } });
 
 /** Whether a namespace is protected, and its open change requests. */
 export async function loadReviews(namespace) {
-  const [isProtected, { requests }] = await Promise.all([protection('GET', namespace), callRequests('GET', [], { namespace })]);
+  const [{ protected: isProtected }, { requests }] = await Promise.all([protection('GET', namespace), callRequests('GET', [], { namespace })]);
   return { isProtected, requests };
 }
 

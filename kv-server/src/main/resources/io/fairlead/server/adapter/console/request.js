@@ -30,8 +30,9 @@ const Changes = ({ request: { namespace, revision, changes } }) => changes.map((
     ${change.stale && html`<${Badge} kind="bad">${t('outdated')}<//>`}
     ${[[t('Type'), change.type || undefined], [t('Description'), change.description], [t('Tags'), change.tags], [t('Application'), change.application]]
     .filter(([, value]) => value !== undefined).map(([label, value]) => html`<small>${`${label}: ${value || t('none')}`}</small>`)}</div>
-  <${Diff} before=${change.baseContent ?? ''} after=${change.content ?? ''} beforeTitle=${change.base ? t('version {0}', change.base) : t('not published')}
-    afterTitle=${change.version ? t('version {0}', change.version) : t('Proposed')} /><//>`);
+  ${change.content === undefined ? html`<p>${t('The text is no longer stored.')}</p>` : html`
+  <${Diff} before=${change.baseContent} after=${change.content} beforeTitle=${change.base ? t('version {0}', change.base) : t('not published')}
+    afterTitle=${change.version ? t('version {0}', change.version) : t('Proposed')} />`}<//>`);
 
 const Step = ({ label, user, time, comment }) => html`<div><dt>${label}</dt>
   <dd>${user} <small><${Ago} millis=${Date.parse(time)} /></small>${comment && html`<div>${comment}</div>`}</dd></div>`;
@@ -81,12 +82,14 @@ export function ChangeRequest({ id }) {
     <${Failure} problem=${problem} />
     ${isPending && html`${edited(request)}
       ${stale && html`<p class="notice bad">${t('A document has changed since this request was written. Merge that change before the review.')}</p>`}
+      ${request.protected && !approval && request.approvalsNeeded > 1 && html`<p class="notice some">
+        ${t('A token with a role has written this request. Any person could hold it, so two users must approve.')}</p>`}
       ${request.protected && !approval && !request.mayApprove && html`<p class="notice info">
-        ${t('Send the address of this page to a reviewer: a user who may write these documents, has not edited the request, and does not use an API token.')}</p>`}`}
+        ${t('Send the address of this page to a reviewer: a user who may approve for these documents, and has not edited the request.')}</p>`}`}
     <${Card} title=${request.comment}><dl class="facts">
       <${Step} label=${t('Author')} user=${request.author} time=${request.created} />
       ${editors.length > 0 && html`<div><dt>${t('Edited by')}</dt><dd>${editors.join(', ')}</dd></div>`}
-      ${approval && html`<${Step} label=${t('Approved by')} ...${approval} />`}
+      ${request.approvals?.map((one) => html`<${Step} key=${one.user} label=${t('Approved by')} ...${one} />`)}
       ${closing && html`<${Step} label=${state === 'published' ? t('Published by') : t('Closed by')} ...${closing} />`}</dl><//>
     ${isEditing && html`<${RequestEditor} request=${request} onEnd=${endEditing} />`}
     <${Changes} request=${request} />

@@ -40,7 +40,8 @@ function List({ namespace, query: { state = 'open', before }, identity }) {
 }
 
 function Protection({ namespace, identity }) {
-  const { data: isProtected, problem, reload } = useData(() => protection('GET', namespace), []);
+  const { data, problem, reload } = useData(() => protection('GET', namespace), []);
+  const isProtected = data?.protected;
   useEvery(PERIOD_MILLIS, reload);
   const [wanted, setWanted] = useState();
   const actionOf = (protects) => (protects ? t('Require approval') : t('Stop requiring approval'));
@@ -50,6 +51,7 @@ function Protection({ namespace, identity }) {
     ${isProtected !== undefined && html`<div class="notice ${isProtected ? 'info' : 'plain'}">
       <span>${isProtected ? t('This namespace is protected: a second person must approve each change.') : unprotected}</span><span class="space"></span>
       ${identity.root && html`<button onClick=${() => setWanted(!isProtected)}>${actionOf(!isProtected)}</button>`}</div>`}
+    ${data?.warnings?.map((warning) => html`<p key=${warning} class="notice some" lang="en">${warning}</p>`)}
     ${wanted !== undefined && html`<${Dialog} title=${actionOf(wanted)} action=${actionOf(wanted)} place=${{ namespace }} isDangerous=${!wanted}
       onDone=${() => protection(wanted ? 'PUT' : 'DELETE', namespace).then(reload)} onClose=${() => setWanted()}>
       <p>${wanted ? t('Direct publications will be refused in every protocol, also those of scripts. A rollback to the previous version and the withdrawal of a canary release stay immediate.')

@@ -5,7 +5,8 @@ import { base64, bytesOf, endOf, etcd, json, request } from './api.js';
 import { Badge, Card, Failure, Table, useData } from './parts.js';
 import { moment, t } from './text.js';
 
-const ACCESS = { read: () => t('read'), write: () => t('write'), readwrite: () => t('read and write'), admin: () => t('administer') };
+const ACCESS = { read: () => t('read'), write: () => t('write'), readwrite: () => t('read and write'), approve: () => t('write and approve'),
+  admin: () => t('administer') };
 
 const withGrants = (roles) => Promise.all(roles.map((role) => json('GET', auth(['roles', role, 'grants']))));
 
@@ -108,8 +109,9 @@ export default function Access({ identity, namespaces }) {
             () => request('DELETE', auth(['groups'], { group, role })))}</td></tr>`} /><//>`}
     <${Card} title=${t('API tokens')} more=${(isAdministrator(identity) || !(identity.anonymous || identity.user.startsWith('token:'))) && button(CreateToken, t('New token'))}>
       <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Last used'), t('Expires'), '']} items=${tokens} empty=${t('There are no API tokens.')}
-        row=${({ name, role, user, creator, lastUsed, expires, expired, expiresSoon }) => html`<tr key=${name}>
-          <td class="first"><b>${name}</b></td><td>${role}</td><td>${creator ? t('created by {0}', creator) : user}</td>
+        row=${({ name, role, user, creator, pipeline, lastUsed, expires, expired, expiresSoon }) => html`<tr key=${name}>
+          <td class="first"><b>${name}</b></td><td>${role} ${pipeline && html`<${Badge} kind="info">${t('pipeline')}<//>`}</td>
+          <td>${user} ${creator && creator !== user && html`<small>${t('created by {0}', creator)}</small>`}</td>
           <td>${lastUsed ? moment(Date.parse(lastUsed)) : t('no recorded use')}</td>
           <td>${expires ? moment(Date.parse(expires)) : t('never')} ${expired && html`<${Badge} kind="bad">${t('expired')}<//>`}
             ${expiresSoon && html`<${Badge} kind="some">${t('expires soon')}<//>`}</td>
