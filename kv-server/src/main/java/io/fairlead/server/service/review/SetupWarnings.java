@@ -44,12 +44,13 @@ final class SetupWarnings {
                 withRole,
                 "Any person could hold them, so their change requests need two approvals. Give applications a role"
                         + " that only reads documents, and pipelines a token from 'kvctl token create --pipeline'.");
-        if (ApproveGrants.of(accounts, List.of()).all().stream().noneMatch(documents::overlaps)) {
+        // A grant for one group or document leaves the others open.
+        if (ApproveGrants.of(accounts, List.of()).all().stream().noneMatch(keys -> keys.contains(documents.from()))) {
             add(
                     warnings,
-                    "Every writer can approve the requests of pipeline tokens",
+                    "Writers can approve the requests of pipeline tokens",
                     pipelines,
-                    "A writer who can read such a token could publish alone. Limit the approvers with 'kvctl role grant ROLE approve'.");
+                    "A writer who can read such a token could publish alone. Limit the approvers with 'kvctl role grant ROLE approve namespace NAME'.");
         }
         add(
                 warnings,

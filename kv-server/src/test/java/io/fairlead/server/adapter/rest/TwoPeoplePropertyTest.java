@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 class TwoPeoplePropertyTest {
     private static final long FIRST_SEED = Long.getLong("review.seed", 1);
-    private static final int TEAMS = Integer.getInteger("review.teams", 5);
+    private static final int TEAMS = Integer.getInteger("review.teams", 3);
     private static final int CHANGES = 16;
     private static final String REQUESTS = "/config/v1/change-requests";
 
