@@ -47,6 +47,13 @@ public final class SecretMask {
     /** The start of a block, or a reference to another property. */
     private static final Pattern NO_SECRET = Pattern.compile("(?:[|>][-+\\d]*+|[\\[\\]{},]*+|\\$\\{[\\w.-]++})\\s*+");
 
+    /** A boolean that is a whole value or a field of an inline object. The console's secrets.js has the same pattern. */
+    private static final Pattern BOOLEAN = Pattern.compile(
+            "^(?:- )?[\"']?(?:yes|no|on|off)[\"']?(?:\\s*$|\\s+(?=#))"
+                    + "|(?:^|[{,]|(?<=,)) {0,8}(?:- )?(?:[\"']?[\\w./*-]{1,128}[\"']? ?[:=] {0,8})?"
+                    + "[\"']?(?:true|false)[\"']?(?:\\s*$|\\s+(?=#)|\\s*[,}\\]]+\\s*)",
+            Pattern.CASE_INSENSITIVE);
+
     /** Lines that are indented further belong to a secret. */
     private int keyIndent = Integer.MAX_VALUE;
 
@@ -150,7 +157,21 @@ public final class SecretMask {
         return line.substring(0, start) + hide(line.substring(start));
     }
 
+    /** Returns whether a line of a masked text has a mask. */
+    public static boolean isMasked(String line) {
+        return line.contains(CLEAR) || line.contains(ENCRYPTED);
+    }
+
     private static String hide(String value) {
+        StringBuilder shown = new StringBuilder();
+        int end = 0;
+        for (Matcher visible = BOOLEAN.matcher(value); visible.find(); end = visible.end()) {
+            shown.append(hideAll(value.substring(end, visible.start()))).append(visible.group());
+        }
+        return shown.append(hideAll(value.substring(end))).toString();
+    }
+
+    private static String hideAll(String value) {
         if (NO_SECRET.matcher(value).matches()) {
             return value;
         }

@@ -7,7 +7,10 @@ import com.github.difflib.algorithm.myers.MyersDiff;
 import com.github.difflib.patch.DeltaType;
 import com.github.difflib.patch.Patch;
 import java.util.AbstractList;
+import java.util.BitSet;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -74,7 +77,7 @@ public final class TextDiff implements DiffAlgorithmListener {
             return "";
         }
         List<String> before = lines(mask.apply(from));
-        List<String> after = lines(mask.apply(to));
+        List<String> after = markHiddenChanges(before, lines(mask.apply(to)), lines(from), lines(to), changes);
         // The library copies each line, which takes too much memory for a rewritten document.
         return changes.size() == 1
                 ? "--- " + fromName + "\n+++ " + toName + "\n" + singleHunk(before, after, changes.get(0))
@@ -87,6 +90,40 @@ public final class TextDiff implements DiffAlgorithmListener {
                                         Patch.generate(before, after, changes),
                                         CONTEXT_LINES))
                         + "\n";
+    }
+
+    /** Returns {@code after} with a note on each line that looks like one that it replaces, but differs below its mask. */
+    private static List<String> markHiddenChanges(
+            List<String> before,
+            List<String> after,
+            List<String> clearBefore,
+            List<String> clearAfter,
+            List<Change> changes) {
+        BitSet marked = new BitSet();
+        for (Change change : changes) {
+            Set<String> masked = new HashSet<>();
+            Set<String> clear = new HashSet<>();
+            for (int i = change.startOriginal; i < change.endOriginal; i++) {
+                if (SecretMask.isMasked(before.get(i))) {
+                    masked.add(before.get(i));
+                    clear.add(clearBefore.get(i));
+                }
+            }
+            for (int i = change.startRevised; i < change.endRevised; i++) {
+                marked.set(i, masked.contains(after.get(i)) && !clear.contains(clearAfter.get(i)));
+            }
+        }
+        return new AbstractList<>() {
+            @Override
+            public String get(int index) {
+                return after.get(index) + (marked.get(index) ? " (masked value changed)" : "");
+            }
+
+            @Override
+            public int size() {
+                return after.size();
+            }
+        };
     }
 
     static List<String> lines(String text) {

@@ -13,6 +13,11 @@ class SecretMaskTest {
                 "db:\r\n  password: a XX # b",
                 "password: 'a''XX'",
                 "DB_PASS=XX",
+                "password: trueXX",
+                "password: no XX",
+                "password=true #XX",
+                "authorization: {enabled: true, key: XX}",
+                "{\"authorization\":true,\"password\":\"XX\"}",
                 "minimax.token=XX",
                 "db.password XX",
                 "token: |\n<<<<<<< yours\n  XX\na: 1\n=======\n  XX\n>>>>>>> version 2",
@@ -38,6 +43,7 @@ class SecretMaskTest {
         String before = text + "\npool: 1\n";
         assertThat(TextDiff.masked("a", before, "b", before.replace("XX", "YY")))
                 .doesNotContain("XX", "YY")
+                .contains(" (masked value changed)\n")
                 .containsPattern("\n-.*\n\\+")
                 .contains("\n pool: 1");
     }
@@ -46,6 +52,24 @@ class SecretMaskTest {
     void references_and_ordinary_settings_stay_visible() {
         String text = "password: ${DB}\nmax-tokens: 5\ntoken-ttl: 5\nbypass: true\nurl: http://host:80/a@b\n";
         assertThat(SecretMask.apply(text)).isEqualTo(text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "authorization:\r\n  enabled: true\r\n  key: XX",
+                "authorization:\n  /admin/**: 'true' # XX",
+                "secrets:\n- true",
+                "use-token=true",
+                "\"authorization\": {\n  \"enabled\": true,\n  \"key\": \"XX\"\n}",
+                "{\"authorization\":{\"key\":\"XX\",\"enabled\":true}}",
+                "<useToken>true</useToken>",
+                "- name: USE_TOKEN\n  value: \"true\""
+            })
+    void changed_boolean_is_visible(String text) {
+        assertThat(TextDiff.masked("a", text, "b", text.replace("true", "false")))
+                .containsPattern("\n-.*true.*\n\\+.*false")
+                .doesNotContain("XX", "masked value changed");
     }
 
     @Test

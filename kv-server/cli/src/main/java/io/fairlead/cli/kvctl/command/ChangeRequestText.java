@@ -96,8 +96,8 @@ final class ChangeRequestText {
         // A mask can cover the rest of a line, including settings that are not secret.
         if (!showsSecrets
                 && lines.stream()
-                        .anyMatch(line -> line.startsWith("+")
-                                && (line.contains(SecretMask.CLEAR) || line.contains(SecretMask.ENCRYPTED)))) {
+                        .anyMatch(
+                                line -> (line.startsWith("+") || line.startsWith("-")) && SecretMask.isMasked(line))) {
             lines.add("Some changes are masked. To see them: kvctl config request show --show-secrets "
                     + request.path("id").asLong());
         }

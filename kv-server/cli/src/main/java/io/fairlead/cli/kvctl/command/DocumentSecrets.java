@@ -64,7 +64,7 @@ record DocumentSecrets(CommandContext context, DocumentRef document) {
         ArrayNode rows = Json.MAPPER.createArrayNode();
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            if (line.contains(SecretMask.CLEAR) || line.contains(SecretMask.ENCRYPTED)) {
+            if (SecretMask.isMasked(line)) {
                 rows.addObject()
                         .put("line", i + 1)
                         .put("state", line.contains(SecretMask.CLEAR) ? "clear text" : "encrypted")
