@@ -15,6 +15,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -34,15 +35,16 @@ final class ProviderHttp {
     private static final int MAX_RESPONSE_BYTES = 1 << 20;
 
     private final HttpClient client;
+    private final Optional<EnvironmentProxy> proxy = EnvironmentProxy.of(System.getenv());
 
     ProviderHttp(OptionFile caFile) {
         try {
             SSLContext tls = SSLContext.getInstance("TLS");
             tls.init(null, new TrustManager[] {TrustStoreLoader.read(caFile)}, null);
-            client = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .sslContext(tls)
-                    .build();
+            HttpClient.Builder builder =
+                    HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).sslContext(tls);
+            proxy.ifPresent(builder::proxy);
+            client = builder.build();
         } catch (GeneralSecurityException e) {
             throw new StartException(caFile + " cannot be used: " + e.getMessage(), e);
         }
@@ -68,6 +70,9 @@ final class ProviderHttp {
                         request.getMethod().name(),
                         HttpRequest.BodyPublishers.ofString(Objects.requireNonNullElse(request.getBody(), "")));
         request.getHeaderMap().forEach((name, values) -> values.forEach(value -> sent.header(name, value)));
+        proxyFor(uri)
+                .flatMap(EnvironmentProxy::authorization)
+                .ifPresent(value -> sent.header("Proxy-Authorization", value));
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         var pending = client.sendAsync(sent.build(), HttpResponse.BodyHandlers.ofByteArrayConsumer(chunk -> {
             if (body.size() <= MAX_RESPONSE_BYTES) {
@@ -78,6 +83,11 @@ final class ProviderHttp {
             HttpResponse<Void> received = pending.get(timeoutSeconds, TimeUnit.SECONDS);
             if (body.size() > MAX_RESPONSE_BYTES) {
                 throw unavailable(uri, "the response is larger than 1 MiB");
+            }
+            if (received.statusCode() == 407) {
+                throw unavailable(
+                        uri,
+                        "the proxy requires valid credentials; put them into HTTPS_PROXY, and start Java with -Djdk.http.auth.tunneling.disabledSchemes=");
             }
             if (received.statusCode() >= 500 || received.statusCode() == 429) {
                 throw unavailable(uri, "status " + received.statusCode());
@@ -102,8 +112,13 @@ final class ProviderHttp {
         }
     }
 
-    private static WebException unavailable(URI uri, String cause) {
-        return failure("the identity provider is unavailable at " + uri + ": " + cause);
+    private Optional<EnvironmentProxy> proxyFor(URI uri) {
+        return proxy.filter(one -> one.appliesTo(uri));
+    }
+
+    private WebException unavailable(URI uri, String cause) {
+        return failure("the identity provider is unavailable at " + uri
+                + (proxyFor(uri).isPresent() ? " through HTTPS_PROXY" : "") + ": " + cause);
     }
 
     /** The status is not 5xx, for which clients and load balancers would blame this member and try the others. */

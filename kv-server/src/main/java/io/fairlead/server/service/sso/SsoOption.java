@@ -64,7 +64,7 @@ public enum SsoOption implements Option {
             "168h",
             "How long a person's sessions and API tokens work after the provider last confirmed the person.");
 
-    private static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
+    static final Pattern LOOPBACK = Pattern.compile("localhost|127(\\.\\d{1,3}){3}|\\[::1]");
     private static final Pattern RESERVED_PARAMETER = Pattern.compile(
             "(client_id|redirect_uri|scope|state|nonce|max_age|(response_|code_challenge|request)\\w*)=.*");
 
