@@ -182,6 +182,13 @@ groups:
         annotations:
           summary: "The {{ $labels.usage }} certificate {{ $labels.subject }} on the {{ $labels.port }} port of {{ $labels.instance }} has expired or has less than a day left"
           description: New TLS connections fail after the expiry. Replace the file. No restart is needed.
+      - alert: FairleadSsoChecksFailing
+        expr: max by (job) (fairlead_sso_unconfirmed_users{job="fairlead"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Single sign-on users cannot be confirmed at the identity provider"
+          description: People who have left may keep access, and others may lose it. Run 'kvctl explain' for the cause.
       - alert: FairleadApiTokenExpiresSoon
         expr: min by (job) (fairlead_api_token_next_expiry_timestamp_seconds{job="fairlead"}) - time() < 7 * 86400
         for: 5m

@@ -175,6 +175,20 @@ tests:
             exp_annotations:
               summary: The ca certificate CN=ca on the peer port of n1 has expired or has less than a day left
               description: New TLS connections fail after the expiry. Replace the file. No restart is needed.
+  - name: FairleadSsoChecksFailing fires only after its condition has begun
+    interval: 1m
+    input_series:
+      - {series: 'fairlead_sso_unconfirmed_users{job="fairlead",instance="n1"}', values: '0x6 1x2 0 1x20'}
+      - {series: 'fairlead_sso_unconfirmed_users{job="fairlead",instance="n2"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: FairleadSsoChecksFailing}
+      - eval_time: 20m
+        alertname: FairleadSsoChecksFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, job: fairlead}
+            exp_annotations:
+              summary: Single sign-on users cannot be confirmed at the identity provider
+              description: People who have left may keep access, and others may lose it. Run 'kvctl explain' for the cause.
   - name: FairleadApiTokenExpiresSoon fires only after its condition has begun
     interval: 1m
     input_series:

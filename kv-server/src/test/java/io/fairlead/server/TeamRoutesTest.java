@@ -32,7 +32,7 @@ class TeamRoutesTest {
 
     /** Matches the routes that only operators may call, regardless of a team's grants. */
     private static final String FOR_OPERATORS =
-            "(GET|POST|PUT|DELETE) /auth/v1/(anonymous|groups|external-users|users).*"
+            "(GET|POST|PUT|DELETE) /auth/v1/(access|anonymous|groups|external-users|users).*"
                     + "|(POST|DELETE) /auth/v1/roles/.*|DELETE /registry/v1/brake|GET .*/new-member|PUT .*/ns/.*/log"
                     + "|.* /config/v1/webhook.*"
                     + "|.* /znodes/import/.*|GET /v1/operator/.*|PUT /v1/agent/maintenance|(POST|PUT|DELETE) .*/((console|core)/namespaces?|namespaces/.*)"
@@ -84,7 +84,7 @@ class TeamRoutesTest {
                 for (String[] outsider : List.of(beta, external, administrator)) {
                     assertRouteHidesOtherTeamsData(route, outsider);
                     if (name.matches(FOR_OPERATORS)
-                            && !(outsider == administrator && name.equals("GET /auth/v1/groups"))) {
+                            && !(outsider == administrator && name.matches("GET /auth/v1/(groups|external-users)"))) {
                         softly.assertThat(callRoute(route, "alpha", outsider).status())
                                 .as("outsider: " + name)
                                 .isEqualTo(403);

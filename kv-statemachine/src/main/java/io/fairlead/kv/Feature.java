@@ -95,6 +95,11 @@ public enum Feature {
     COUNTERS(3),
     /** Enables users of an identity provider, and roles for its groups. */
     SINGLE_SIGN_ON(3),
+    /**
+     * People are suspended even if the leader has no refresh token for them. {@code UserRefresher} handles lower feature
+     * levels.
+     */
+    UNCHECKED_USERS(4),
     /** API tokens record their last use, and their leases end with them. At lower levels, the leases expire. */
     TOKEN_TRACKING(3),
     /** Namespaces have quotas and a stored usage, and some leases are reserved for registrations. */

@@ -188,6 +188,12 @@ public final class Replica implements AutoCloseable {
         return auditRecorder.recordWrite(caller, request, submit(caller, kind, request));
     }
 
+    /** Writes as the server, without an audit record. Only for periodic writes that change no data and no permission. */
+    @Internal
+    public CompletionStage<KvResult> writeUnaudited(KvCommand.Kind kind, MessageLite request) {
+        return submit(Caller.SERVER, kind, request);
+    }
+
     /** Writes without an audit record. */
     CompletionStage<KvResult> submit(Caller caller, KvCommand.Kind kind, MessageLite request) {
         PendingWrite write = new PendingWrite(caller, kind, request);

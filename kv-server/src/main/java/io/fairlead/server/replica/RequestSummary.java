@@ -139,7 +139,9 @@ final class RequestSummary {
         } else if (change.hasConfirmExternal()) {
             ExternalIdentity person = change.getConfirmExternal().getIdentity();
             add("user " + change.getConfirmExternal().getUser());
-            add((person.getValidUntilMillis() == 0 ? "refused subject " : "subject ") + person.getSubject());
+            String state =
+                    person.getValidUntilMillis() == 0 ? "refused " : person.getRefusedMillis() == 0 ? "" : "suspended ";
+            add(state + "subject " + person.getSubject());
             person.getGroupsList().forEach(group -> add("group " + group));
         } else {
             User user = change.getPutUser();

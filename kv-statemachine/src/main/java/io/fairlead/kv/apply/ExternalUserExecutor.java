@@ -54,6 +54,12 @@ record ExternalUserExecutor(StoreWriter store, AuthExecutor auth) {
                         || !before.getExternal().getEncryptedRefreshToken().equals(expected))) {
             throw new RejectedChangeException(KvError.USER_NOT_FOUND);
         }
+        long confirmed = request.getExpectedConfirmedMillis();
+        if (confirmed != 0
+                && store.featureLevel().supports(Feature.UNCHECKED_USERS)
+                && (before == null || before.getExternal().getConfirmedMillis() != confirmed)) {
+            throw new RejectedChangeException(KvError.USER_NOT_FOUND);
+        }
         User after = (before == null ? User.newBuilder() : before.toBuilder())
                 .setName(request.getUserBytes())
                 .setOptions(UserAddOptions.newBuilder().setNoPassword(true))

@@ -155,6 +155,9 @@ public final class ClusterRoutes {
                                         Json.MAPPER.valueToTree(isAnonymous ? List.of() : member.getPeerURLsList()));
                                 if (!isRoot) { // A cause can name the keys of any team.
                                     one.path("failingJobs").forEach(job -> ((ObjectNode) job).remove("cause"));
+                                    if (one.get("failingSsoChecks") instanceof ObjectNode checks) {
+                                        checks.remove("cause");
+                                    }
                                 }
                                 if (one.path("answers").asBoolean()) {
                                     one.put(

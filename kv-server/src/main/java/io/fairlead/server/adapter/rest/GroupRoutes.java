@@ -13,14 +13,17 @@ import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.common.Failures;
+import io.fairlead.server.limits.WorkerPools;
 import io.fairlead.server.replica.RefusedException;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.access.ExternalUsers;
+import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The routes for the identity provider's groups and people. They need no provider. */
@@ -29,8 +32,12 @@ final class GroupRoutes {
 
     private final Replica replica;
     private final ExternalUsers users;
+    private final Clock clock;
+    private final Predicate<ExternalIdentity> isRefreshable;
 
-    GroupRoutes(Replica replica) {
+    GroupRoutes(Replica replica, Clock clock, Predicate<ExternalIdentity> isRefreshable) {
+        this.clock = clock;
+        this.isRefreshable = isRefreshable;
         this.replica = replica;
         this.users = new ExternalUsers(replica);
     }
@@ -95,10 +102,13 @@ final class GroupRoutes {
     }
 
     private CompletionStage<WebResponse> listUsers(WebRequest request) {
+        // Not on an event loop, because a refresh token is tested with the file of the client secret.
         return users.list(request.caller())
-                .thenApply(all -> JsonStream.text(RegistryJson.object())
-                        .add("users", () -> all, this::json)
-                        .toResponse());
+                .thenApplyAsync(
+                        all -> JsonStream.text(RegistryJson.object())
+                                .add("users", () -> all, this::json)
+                                .toResponse(),
+                        WorkerPools.RENDER);
     }
 
     private JsonNode json(User user) {
@@ -110,10 +120,11 @@ final class GroupRoutes {
                 .put(
                         "confirmed",
                         Instant.ofEpochMilli(person.getConfirmedMillis()).toString())
-                .put("refreshable", !person.getEncryptedRefreshToken().isEmpty())
+                .put("refreshable", isRefreshable.test(person))
+                .put("suspended", person.getValidUntilMillis() <= clock.millis())
                 .put("refused", person.getValidUntilMillis() == 0);
         person.getGroupsList().forEach(json.putArray("groups")::add);
-        replica.accounts().rolesOf(user).forEach(json.putArray("roles")::add);
+        user.getRolesList().forEach(json.putArray("roles")::add);
         return json;
     }
 }

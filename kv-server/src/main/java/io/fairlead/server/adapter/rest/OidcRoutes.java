@@ -4,14 +4,17 @@ import static io.fairlead.server.adapter.rest.SessionRoutes.respond;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.protobuf.Empty;
+import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.server.adapter.spi.AdapterContext;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.api.http.WebRoutes;
 import io.fairlead.server.auth.ApiTokens;
+import io.fairlead.server.observability.metrics.SsoMetrics;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.ForwardingCaller;
+import io.fairlead.server.service.sso.FailedChecks;
 import io.fairlead.server.service.sso.SingleSignOn;
 import io.fairlead.server.service.sso.SsoOption;
 import java.util.List;
@@ -31,9 +34,12 @@ final class OidcRoutes {
         this.context = context;
         this.sessions = sessions;
         bodies = new RequestBodies(context.replica());
+        FailedChecks failures = new FailedChecks(context.replica(), context.clock());
+        SsoMetrics.register(context.metrics(), failures);
+        context.stats().include(failures);
         configured = context.options().text(SsoOption.ISSUER).isEmpty()
                 ? null
-                : new SingleSignOn(context.options(), context.replica(), context.jobs(), context.clock());
+                : new SingleSignOn(context.options(), context.replica(), context.jobs(), failures, context.clock());
         if (configured != null) {
             context.host().beforeShutdown(configured::close);
         }
@@ -46,6 +52,10 @@ final class OidcRoutes {
                 .add("POST", ROOT + "/finish", this::finish)
                 .add("POST", ROOT + "/device", this::startDevice)
                 .add("POST", ROOT + "/device/poll", this::pollDevice);
+    }
+
+    boolean isRefreshable(ExternalIdentity person) {
+        return configured != null && configured.isRefreshable(person);
     }
 
     private SingleSignOn sso() {

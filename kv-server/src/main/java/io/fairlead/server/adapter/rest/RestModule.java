@@ -97,9 +97,9 @@ public final class RestModule implements AdapterModule {
         new QuotaRoutes(context.replica()).addTo(routes);
         new WebhookRoutes(context).addTo(routes);
         new ReleaseRoutes(releases, context.configCenter(), context.replica()).addTo(routes);
-        new ChangeRequestRoutes(
-                        new ChangeRequests(context.replica(), context.configCenter(), releases), context.replica())
-                .addTo(routes);
+        ChangeRequests requests = new ChangeRequests(context.replica(), context.configCenter(), releases);
+        new ChangeRequestRoutes(requests, context.replica()).addTo(routes);
+        new PendingReviewRoutes(requests).addTo(routes);
         ChangeFeed changes = new ChangeFeed(context.replica());
         new DocumentChangeRoutes(
                         context.configCenter(),
@@ -118,7 +118,6 @@ public final class RestModule implements AdapterModule {
                 .addTo(routes);
         new HistoryRoutes(context.replica(), context.registry()).addTo(routes);
         new SubscriptionRoutes(context).addTo(routes);
-        new GroupRoutes(context.replica()).addTo(routes);
         ClusterRoutes.add(
                 routes,
                 context.peerHandler(),
@@ -134,7 +133,10 @@ public final class RestModule implements AdapterModule {
                 .addTo(routes);
         SessionRoutes sessionRoutes = new SessionRoutes(context);
         sessionRoutes.addTo(routes);
-        new OidcRoutes(context, sessionRoutes).addTo(routes);
+        OidcRoutes oidcRoutes = new OidcRoutes(context, sessionRoutes);
+        oidcRoutes.addTo(routes);
+        new GroupRoutes(context.replica(), context.clock(), oidcRoutes::isRefreshable).addTo(routes);
+        new NamespaceAccessRoutes(context.replica(), context.clock()).addTo(routes);
         OpenApiRoutes.addTo(routes);
     }
 }

@@ -51,6 +51,7 @@ public final class ClusterDiagnostics {
         checkup.checkAlarms();
         checkup.checkBackups(state.path("members"));
         checkup.checkJobs(state.path("members"));
+        checkup.checkSingleSignOn(state.path("members"));
         checkup.checkQuota();
         checkup.checkLag();
         checkup.checkLatency();
@@ -234,6 +235,23 @@ public final class ClusterDiagnostics {
                                 + " for " + job.path("seconds").asLong() + " s: "
                                 + job.path("cause").asText("only the root role sees the cause"),
                         "the job is retried automatically, so remove the cause; if it persists, restart that member");
+            }
+        }
+    }
+
+    private void checkSingleSignOn(JsonNode states) {
+        for (JsonNode member : states) {
+            JsonNode checks = member.path("failingSsoChecks");
+            if (checks.isObject()) {
+                addFinding(
+                        "Checks of single sign-on users have been failing on "
+                                + member.path("name").asText() + " for "
+                                + checks.path("seconds").asLong() + " s ("
+                                + checks.path("users").asLong() + " unconfirmed, "
+                                + checks.path("suspended").asLong() + " of them suspended): "
+                                + checks.path("cause").asText("only the root role sees the cause"),
+                        "remove the cause, or run 'kvctl user delete' for a person who has left; that member's log names each"
+                                + " person after 'cannot check a single sign-on user'");
             }
         }
     }

@@ -7,12 +7,14 @@ import io.fairlead.raft.spi.Worker;
 import io.fairlead.server.replica.LeaderJobs;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Standing;
+import io.fairlead.server.service.sso.FailedChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Statistics of this member: store size, free disk space, version, start time and recent history.
@@ -29,6 +31,7 @@ public final class MemberStats implements AutoCloseable {
     private final long startedMillis;
     private final StatsHistory history;
     private final Worker worker;
+    private volatile @Nullable FailedChecks ssoChecks;
 
     /**
      * Starts sampling this member every few seconds.
@@ -61,6 +64,11 @@ public final class MemberStats implements AutoCloseable {
         history.start();
     }
 
+    /** Adds the checks of single sign-on users, which start later than this object. */
+    public void include(FailedChecks checks) {
+        ssoChecks = checks;
+    }
+
     /** Returns what {@link PeerDiagnosticsEndpoints#STATE} reports. */
     ObjectNode state() {
         Standing standing = replica.raftStatus();
@@ -74,9 +82,17 @@ public final class MemberStats implements AutoCloseable {
                         .put("name", job.name())
                         .put("seconds", job.stalled().toSeconds())
                         .put("cause", job.cause()));
-        return JsonNodeFactory.instance
-                .objectNode()
-                .put("leader", Long.toHexString(standing.leader()))
+        ObjectNode state = JsonNodeFactory.instance.objectNode();
+        FailedChecks checks = ssoChecks;
+        FailedChecks.Summary failed = checks == null ? null : checks.summary();
+        if (failed != null && failed.users() > 0) {
+            state.putObject("failingSsoChecks")
+                    .put("users", failed.users())
+                    .put("suspended", failed.suspended())
+                    .put("seconds", failed.seconds())
+                    .put("cause", failed.cause());
+        }
+        return state.put("leader", Long.toHexString(standing.leader()))
                 .put("term", standing.term())
                 .put("applied", standing.appliedIndex())
                 .put("revision", replica.revision())

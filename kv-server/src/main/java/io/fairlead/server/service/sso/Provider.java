@@ -46,8 +46,13 @@ final class Provider {
     private final IdTokens idTokens;
     private volatile @Nullable OIDCProviderMetadata discovered;
 
-    /** A person as the provider describes them. The name is empty if there is no such claim. */
-    record Person(String subject, String name, List<String> groups) {}
+    /**
+     * A person as the provider describes them.
+     *
+     * @param name empty if there is no such claim
+     * @param groupsProblem why the person may have more groups; empty if these are all
+     */
+    record Person(String subject, String name, List<String> groups, String groupsProblem) {}
 
     /** The clients that this cluster can be at the provider. */
     enum Flow {
@@ -228,7 +233,25 @@ final class Provider {
         return new Person(
                 expected,
                 claims.texts(names).stream().findFirst().orElse(""),
-                claims.texts(groups).stream().sorted().toList());
+                claims.texts(groups).stream().sorted().toList(),
+                groupsProblem(flow, claims, tokens.getIDToken() != null));
+    }
+
+    private String groupsProblem(Flow flow, Claims claims, boolean hasIdToken) {
+        List<String> names = options.list(SsoOption.GROUPS_CLAIM);
+        List<String> missing = names.stream().filter(name -> !claims.has(name)).toList();
+        if (missing.stream().anyMatch(name -> claims.has("_claim_names." + name) || claims.has("has" + name))) {
+            return "the identity provider sent no groups because the person has too many (group overage); an administrator can"
+                    + " limit the claim to the application's groups, or use app roles and --oidc-groups-claim=roles";
+        }
+        // Of several claims, a person need not have all.
+        if (missing.isEmpty() || (hasIdToken && missing.size() < names.size())) {
+            return "";
+        }
+        return "the identity provider sent no groups: the claim " + String.join(", ", missing) + " is missing"
+                + (hasIdToken ? "" : " in UserInfo, and the refresh returned no ID token")
+                + "; an administrator can check --oidc-groups-claim, --oidc-scopes and the group mapper of the client "
+                + clientId(flow);
     }
 
     private Map<String, Object> userInfo(URI endpoint, OIDCTokens tokens) {

@@ -5,6 +5,7 @@ import com.nimbusds.oauth2.sdk.device.DeviceCode;
 import com.nimbusds.oauth2.sdk.device.DeviceCodeGrant;
 import com.nimbusds.openid.connect.sdk.Nonce;
 import com.nimbusds.openid.connect.sdk.token.OIDCTokens;
+import io.fairlead.kv.proto.ExternalIdentity;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.limits.CallerExecutor;
@@ -45,14 +46,14 @@ public final class SingleSignOn implements AutoCloseable {
     public record Poll(String user, String pending) {}
 
     /** Checks the configured files. It does not contact the provider, so a member starts without it. */
-    public SingleSignOn(OptionValues options, Replica replica, LeaderJobs jobs, Clock clock) {
+    public SingleSignOn(OptionValues options, Replica replica, LeaderJobs jobs, FailedChecks failures, Clock clock) {
         SsoOption.CLIENT_SECRET_FILE.secretIn(options);
         SsoOption.DEVICE_CLIENT_SECRET_FILE.secretIn(options);
         this.options = options;
         this.replica = replica;
         users = new ExternalUsers(replica);
         provider = new Provider(options);
-        refresher = new UserRefresher(options, provider, replica, clock);
+        refresher = new UserRefresher(options, provider, replica, failures, clock);
         refresher.start(jobs);
     }
 
@@ -88,6 +89,11 @@ public final class SingleSignOn implements AutoCloseable {
                 .thenCompose(poll -> poll);
     }
 
+    /** Returns whether a person has a refresh token that can still be used. Reads the file of the client secret. */
+    public boolean isRefreshable(ExternalIdentity person) {
+        return refresher.isRefreshable(person);
+    }
+
     private BrowserAttempt attempt(String secret, String consoleUrl) {
         if (secret.length() < 32) {
             throw new WebException(400, "'secret' must have at least 32 random characters");
@@ -109,7 +115,8 @@ public final class SingleSignOn implements AutoCloseable {
                     "the identity provider sent none of the claims of --oidc-name-claim: "
                             + options.text(SsoOption.NAME_CLAIM) + " (email must be verified)");
         }
-        return users.signIn(person.name(), refresher.identityOf(person, flow, tokens.getRefreshToken()));
+        return users.signIn(
+                person.name(), refresher.identityOf(person, flow, tokens.getRefreshToken()), person.groupsProblem());
     }
 
     /** Confirms the quorum first, because a code can be redeemed only once. */

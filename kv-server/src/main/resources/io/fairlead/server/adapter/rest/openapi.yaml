@@ -884,6 +884,21 @@ paths:
           content: {application/json: {schema: {$ref: '#/components/schemas/Protection'}}}
         default:
           $ref: '#/components/responses/Problem'
+  /config/v1/pending-reviews:
+    get:
+      tags: [Change requests]
+      summary: Find the change requests that wait for the caller
+      operationId: listPendingReviews
+      description: >-
+        Examines the newest 1,000 open requests that the caller may read.
+      parameters:
+        - $ref: '#/components/parameters/requestNamespace'
+      responses:
+        '200':
+          description: Their IDs, newest first.
+          content: {application/json: {schema: {$ref: '#/components/schemas/PendingReviews'}}}
+        default:
+          $ref: '#/components/responses/Problem'
   /config/v1/change-requests:
     get:
       tags: [Change requests]
@@ -2463,11 +2478,28 @@ paths:
           description: The mapping was removed.
         default:
           $ref: '#/components/responses/Problem'
+  /auth/v1/access:
+    get:
+      tags: [Access control]
+      summary: List who has access to a namespace
+      operationId: listNamespaceAccess
+      description: >-
+        For its administrators and root. Personal tokens act as their owners, and are not listed.
+      parameters:
+        - $ref: '#/components/parameters/namespace'
+      responses:
+        '200':
+          description: The users, groups and role tokens.
+          content: {application/json: {schema: {$ref: '#/components/schemas/NamespaceAccess'}}}
+        default:
+          $ref: '#/components/responses/Problem'
   /auth/v1/external-users:
     get:
       tags: [Access control]
       summary: List single sign-on users
       operationId: listExternalUsers
+      description: >-
+        A namespace administrator sees only the people, groups and roles with access to its namespaces.
       responses:
         '200':
           description: The people who have signed in.
@@ -3855,6 +3887,14 @@ components:
         mayPublish: {type: boolean, description: 'Whether the caller may publish it.'}
         mayOverride: {type: boolean, description: 'Whether the caller may publish it only by an override.'}
         changes: {type: array, items: {$ref: '#/components/schemas/RequestedChange'}, description: 'One entry per document.'}
+    PendingReviews:
+      type: object
+      description: The open change requests that need attention.
+      required: [total, waiting, outdated]
+      properties:
+        total: {type: integer, format: int64, description: 'The number of open requests.'}
+        waiting: {type: array, items: {type: integer, format: int64}, description: 'Those that the caller may approve, unless they are outdated.'}
+        outdated: {type: array, items: {type: integer, format: int64}, description: 'Those with a document that has changed since its base.'}
     ReviewStep:
       type: object
       description: A decision on a change request.
@@ -4943,6 +4983,25 @@ components:
       required: [mappings]
       properties:
         mappings: {type: array, items: {$ref: '#/components/schemas/GroupMapping'}, description: "The mappings, by role."}
+    NamespaceAccess:
+      type: object
+      description: Who has access to the services or documents of a namespace.
+      required: [namespace, enforced, holders]
+      properties:
+        namespace: {type: string, description: "The namespace."}
+        enforced: {type: boolean, description: "False while authentication is disabled."}
+        holders: {type: array, items: {$ref: '#/components/schemas/AccessHolder'}, description: "By kind and name."}
+    AccessHolder:
+      type: object
+      description: A user, group or role token.
+      required: [name, kind, state, grants, roles, groups]
+      properties:
+        name: {type: string, description: "The name."}
+        kind: {type: string, description: "`user`, `sso`, `group`, `token` or `anonymous`."}
+        state: {type: string, description: "`active`, `suspended` or `expired`."}
+        grants: {type: array, items: {type: string}, description: "Such as `write namespace:orders`, `read keys` or `root`."}
+        roles: {type: array, items: {type: string}, description: "The roles with these grants."}
+        groups: {type: array, items: {type: string}, description: "The person's groups with these roles."}
     ExternalUser:
       type: object
       description: A person of the identity provider.
@@ -4952,7 +5011,8 @@ components:
         issuer: {type: string, description: "The provider."}
         subject: {type: string, description: "The person's ID at the provider."}
         confirmed: {type: string, format: date-time, description: "The last stored confirmation by the provider."}
-        refreshable: {type: boolean, description: "Whether a refresh token is stored."}
+        refreshable: {type: boolean, description: "Whether a usable refresh token is stored."}
+        suspended: {type: boolean, description: "Whether the person has no access until the next confirmation."}
         refused: {type: boolean, description: "Whether the provider has refused the refresh token."}
         groups: {type: array, items: {type: string}, description: "The groups."}
         roles: {type: array, items: {type: string}, description: "The user's own roles and those of its groups."}
@@ -5268,11 +5328,21 @@ components:
           items:
             type: string
           description: The active alarms.
+        failingSsoChecks: {allOf: [{$ref: '#/components/schemas/FailingSsoChecks'}], description: 'Absent if no check fails.'}
         failingJobs:
           type: array
           items:
             $ref: '#/components/schemas/FailingJob'
           description: The leader jobs that keep failing or hang on this member.
+    FailingSsoChecks:
+      type: object
+      description: The single sign-on users whom a member cannot confirm.
+      required: [users, suspended, seconds]
+      properties:
+        users: {type: integer, description: 'Their number.'}
+        suspended: {type: integer, description: 'How many have lost access.'}
+        seconds: {type: integer, format: int64, description: 'The age of the oldest failure.'}
+        cause: {type: string, description: 'Its user and cause. Only for the root role.'}
     FailingJob:
       type: object
       description: A leader job that keeps failing or hangs.

@@ -217,11 +217,10 @@ class NacosTeamsTest {
             assertThat(connection.callAndGetErrorCode(other, "Instance", instance.replace(".N", ".2")))
                     .isZero();
 
-            users.confirm(
+            users.signIn(
                             name,
                             person.setValidUntilMillis(System.currentTimeMillis())
-                                    .build(),
-                            "")
+                                    .build())
                     .toCompletableFuture()
                     .join();
             // The removal of the other instance shows that the connection has been checked.

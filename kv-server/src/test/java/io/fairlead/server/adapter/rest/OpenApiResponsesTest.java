@@ -102,6 +102,7 @@ class OpenApiResponsesTest {
             200 rebaseChangeRequest {'revision':2}
             403 approveChangeRequest {'revision':3}
             200 listChangeRequests
+            200 listPendingReviews
             200 publishChangeRequest {'revision':3,'override':'outage'}
             409 closeChangeRequest
             200 getChangeRequest
@@ -132,6 +133,7 @@ class OpenApiResponsesTest {
             200 listGroupMappings
             204 unmapGroup?group=g&role=1
             200 listExternalUsers
+            200 listNamespaceAccess
             200 getSsoSettings
             409 startSso
             409 finishSso

@@ -15,6 +15,7 @@ import io.fairlead.server.replica.ForwardingCaller;
 import io.fairlead.server.replica.Owner;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.service.access.ExternalUsers;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -139,6 +140,69 @@ class ExternalUsersTest {
             assertThat(http.send("GET", "/auth/v1/groups", "", lead).json().findValuesAsText("role"))
                     .containsExactly("own");
         }
+    }
+
+    @Test
+    void administrator_sees_who_has_access_to_its_namespace_and_nothing_else() throws Exception {
+        try (TestMember member = new TestMember()) {
+            HttpTester http = new HttpTester(member.port());
+            AuthFixture auth = AuthFixture.enableAuth(http)
+                    .addUser("lead", "admin namespace a")
+                    .addUser("monitor", "read service * *", "write namespace hidden")
+                    .addRole("own", "write namespace a")
+                    .addRole("hidden", "write namespace ab")
+                    .setAnonymousRole("dns", "monitor")
+                    .setAnonymousRole("eureka", "hidden");
+            String[] lead = AuthFixture.bearerHeader(auth.createToken("lead", "lead"));
+            auth.sendAsRoot("POST", "/auth/v1/tokens", "{\"name\":\"ci\",\"role\":\"own\"}");
+            auth.sendAsRoot("POST", "/auth/v1/groups", "{\"group\":\"g\",\"role\":\"hidden\"}");
+            signIn(member.replica(), "alice", Long.MAX_VALUE);
+            signIn(member.replica(), "bob", 1);
+            assertThat(http.send("GET", "/auth/v1/external-users", "", lead).body())
+                    .doesNotContain("alice");
+            auth.sendAsRoot("POST", "/auth/v1/groups", "{\"group\":\"g\",\"role\":\"own\"}");
+
+            HttpTester.HttpResult access = http.send("GET", "/auth/v1/access?namespace=a", "", lead);
+            assertThat(access.json().path("holders"))
+                    .map(one -> String.join(
+                            " ",
+                            one.path("name").asText(),
+                            one.path("state").asText(),
+                            one.at("/grants/0").asText()))
+                    .contains(
+                            "lead active admin namespace:a",
+                            "monitor active read service:*/*/*",
+                            "root active root",
+                            "oidc:alice active write namespace:a",
+                            "oidc:bob suspended write namespace:a",
+                            "g active write namespace:a",
+                            "token:ci active write namespace:a",
+                            "anonymous:dns active read service:*/*/*");
+            assertThat(access.body()).doesNotContain("hidden", "eureka");
+            assertThat(http.send("GET", "/auth/v1/external-users", "", lead).body())
+                    .contains("oidc:alice")
+                    .doesNotContain("hidden");
+            assertThat(http.send("GET", "/auth/v1/access?namespace=ab", "", lead)
+                            .status())
+                    .isEqualTo(403);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "login.example.com,'',true",
+        "localhost,'',false",
+        "login.example.com,*,false",
+        "login.example.com,'a, .Example.com',false",
+        "login.example.com,example.com:443,false",
+        "login.example.com,'ample.com,example.com:8443',true",
+        "192.0.2.1,'a,192.0.2.0/24',false",
+        "192.0.2.1,2.1,true"
+    })
+    void proxy_of_the_environment_applies_unless_the_host_is_excepted(String host, String exceptions, boolean applies) {
+        EnvironmentProxy proxy = EnvironmentProxy.of(Map.of("https_proxy", "127.0.0.1:3128", "NO_PROXY", exceptions))
+                .orElseThrow();
+        assertThat(proxy.appliesTo(URI.create("https://" + host))).isEqualTo(applies);
     }
 
     @Test

@@ -68,6 +68,25 @@ public final class NamespaceCommands {
         printNamespaces(api, json, json.path("namespaces").valueStream(), LIST_COLUMNS);
     }
 
+    @Command(
+            description = "Lists the users, groups and role tokens with access to a namespace that you administer.",
+            footer = "  kvctl namespace access prod -w table")
+    void access(@Parameters(paramLabel = "NAMESPACE", description = "The name that clients use.") String id) {
+        AccessApi api = new AccessApi(context);
+        JsonNode found = api.get("/access?namespace=" + AccessApi.encodePathSegment("NAMESPACE", id));
+        String[] columns = {"name", "kind", "state", "grants", "roles", "groups"};
+        api.printRows(
+                found,
+                found.path("holders")
+                        .valueStream()
+                        .<JsonNode>map(one -> ConfigCommands.printableRow(one, columns))
+                        .toList(),
+                columns);
+        if (!found.path("enforced").asBoolean()) {
+            context.terminal().warn("Warning: authentication is disabled, so every client has full access");
+        }
+    }
+
     private static void printNamespaces(ConfigApi api, JsonNode json, Stream<JsonNode> namespaces, String... columns) {
         api.printer()
                 .printRows(
