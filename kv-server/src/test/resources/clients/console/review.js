@@ -187,6 +187,35 @@ async function maskSecrets({ bob }) {
   for (const shown of await bob.page.evaluate(async (all) => all.map((await import('/ui/secrets.js')).masked), texts)) {
     assert.ok(!shown.includes('XX') && shown.endsWith(visible), shown);
   }
+  const switches = ['authorization:\r\n  enabled: true\r\n  key: XX', 'use-token=true', 'secrets:\n- true # XX', '{"authorization":{"key":"XX","enabled":true}}'];
+  for (const shown of await bob.page.evaluate(async (all) => all.map((await import('/ui/secrets.js')).masked), switches)) {
+    assert.ok(!shown.includes('XX') && shown.includes('true'), shown);
+  }
+}
+
+async function findWaiting({ bob }) {
+  const create = async (enabled, key) => JSON.parse(await send('POST', '/config/v1/change-requests', JSON.stringify(
+    { namespace: 'prod', comment: `The ${key} key`, changes: [{ name: 'gateway.yml', content: `authorization:\n  enabled: ${enabled}\n  key: ${key}\n` }] })));
+  await create(true, 'lost');
+  const { id, revision } = await create(true, 'first');
+  await send('POST', `/config/v1/change-requests/${id}/publish`, JSON.stringify({ revision, override: 'setup' }));
+  await create(false, 'second');
+  await bob.go('Overview');
+  const count = bob.page.getByTitle('Waiting for your review: 1');
+  await count.waitFor();
+  await bob.sees('Pending change requests: 2');
+  await bob.look('waiting-overview');
+  await bob.go('Change requests');
+  await bob.row('The lost key', 'outdated').waitFor();
+  const waiting = bob.row('The second key', 'awaiting your review');
+  await waiting.waitFor();
+  await bob.look('waiting-list');
+  await waiting.getByRole('link').click();
+  await ask(bob, 'Approve', 'Changed lines with masked text: 1.');
+  assert.match(await bob.dialog.innerText(), /enabled: true.*enabled: false.*key: •+\s+masked value changed/s);
+  await bob.look('masked-change');
+  await bob.confirm('Approve');
+  await count.waitFor({ state: 'detached' });
 }
 
 async function reviewTokenRequest({ root, bob }) {
@@ -243,7 +272,7 @@ run(async (browser) => {
     users[name] = await User.open(browser, `${base}/ui/#/requests?namespace=prod`, pictures);
     await users[name].signIn(name, name);
   }
-  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose, reviewTokenRequest, setQuota]) {
+  for (const task of [maskSecrets, mergeEdits, mergeCanaries, findAndEncrypt, propose, review, overrideAndClose, findWaiting, reviewTokenRequest, setQuota]) {
     await task(users);
     console.log(task.name);
   }

@@ -43,6 +43,7 @@ run(async (browser) => {
   await act('Share with another role', 'Grant', { Role: 'billing', Name: 'orders' });
   await createToken({ Name: 'deploy', Permissions: 'Those of the role developers' });
   await user.row('deploy', 'created by alice').waitFor();
+  await user.row('bob', 'local user', 'write service:public/DEFAULT_GROUP/orders').waitFor();
   await user.look('administrator');
   console.log('delegated');
 

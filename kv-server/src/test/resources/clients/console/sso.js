@@ -90,6 +90,7 @@ const steps = {
     await signIn('d', 'dave has no role');
     await user.look('sso-refused');
     assert.match(await kvctl(`--token=${rootToken} sso users`).output, /oidc:root, root staff, staff,/);
+    assert.match(await kvctl(`--token=${rootToken} namespace access orders`).output, /oidc:alice, sso, active, write document:orders\S+, orders, \/team orders/);
   },
 
   async refuseInvalidTokens() {

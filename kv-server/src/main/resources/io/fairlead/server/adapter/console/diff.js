@@ -1,7 +1,7 @@
 // Two texts side by side, with the equal lines folded and secrets masked.
 import { diffArrays, diffWordsWithSpace } from 'diff';
 import { html, useMemo, useState } from 'htm/preact';
-import { Check } from './parts.js';
+import { Badge, Check } from './parts.js';
 import { CONFLICT_MARKER, masked } from './secrets.js';
 import { number, t } from './text.js';
 
@@ -42,17 +42,22 @@ export function Diff({ before, after, beforeTitle, afterTitle }) {
   const [showsSecrets, setShowsSecrets] = useState(false);
   const [unfolded, setUnfolded] = useState([]);
   const [mostRows, setMostRows] = useState(MOST_ROWS);
-  const runs = useMemo(() => runsOf(linesOf(before), linesOf(after)), [before, after]);
+  const clear = useMemo(() => [before, after].map(linesOf), [before, after]);
+  const runs = useMemo(() => runsOf(...clear), [clear]);
   const hidden = useMemo(() => [before, after].map(masked), [before, after]);
   const [left, right] = useMemo(() => (showsSecrets ? [before, after] : hidden).map(linesOf), [hidden, showsSecrets]);
   const changed = runs.filter(({ isChange }) => isChange).flatMap(({ rows }) => rows);
   if (changed.length === 0) {
     return html`<p class="empty">${before === after ? t('No lines differ.') : t('Only the line endings differ.')}</p>`;
   }
-  const side = (index, own, other, kind) => (index === undefined ? html`<td class="number absent"></td><td class="absent"></td>`
-    : html`<td class="number ${kind}">${index + 1}</td><td class=${kind}>${kind === 'same' || kind === 'again' ? own : marked(own, other)}</td>`);
+  const isMasked = (row) => left[row.left] !== clear[0][row.left] || right[row.right] !== clear[1][row.right];
+  const maskedCount = changed.filter(isMasked).length;
+  const note = (row) => left[row.left] === right[row.right] && clear[0][row.left] !== clear[1][row.right]
+    && html`${' '}<${Badge} kind="some">${t('masked value changed')}<//>`;
+  const side = (index, own, other, kind, more) => (index === undefined ? html`<td class="number absent"></td><td class="absent"></td>`
+    : html`<td class="number ${kind}">${index + 1}</td><td class=${kind}>${kind === 'same' || kind === 'again' ? own : marked(own, other)}${more}</td>`);
   const line = (isChange) => (row) => html`<tr>${side(row.left, left[row.left], right[row.right], isChange ? 'removed' : 'again')}
-    ${side(row.right, right[row.right], left[row.left], isChange ? 'added' : 'same')}</tr>`;
+    ${side(row.right, right[row.right], left[row.left], isChange ? 'added' : 'same', note(row))}</tr>`;
   const shown = runs.flatMap(({ isChange, rows }, i) => {
     const [head, tail] = [i === 0 ? 0 : CONTEXT, i === runs.length - 1 ? 0 : CONTEXT];
     const folded = rows.length - head - tail;
@@ -66,6 +71,7 @@ export function Diff({ before, after, beforeTitle, afterTitle }) {
   return html`
     <div class="top"><span>${t('Lines removed: {0}. Lines added: {1}.', count('left'), count('right'))}</span><span class="space"></span>
       ${(hidden[0] !== before || hidden[1] !== after) && html`<${Check} label=${t('Show secrets')} checked=${showsSecrets} onChange=${() => setShowsSecrets(!showsSecrets)} />`}</div>
+    ${maskedCount > 0 && html`<p class="notice some">${t('Changed lines with masked text: {0}. Select Show secrets to review them.', number(maskedCount))}</p>`}
     <div class="diff" tabindex="0"><table>
       <colgroup><col class="number" /><col /><col class="number" /><col /></colgroup>
       <thead><tr><th colspan="2">${beforeTitle}</th><th colspan="2">${afterTitle}</th></tr></thead>

@@ -1,15 +1,16 @@
 // The frame around the pages: navigation, the namespace, the user, and the banner.
 import { html, render, useEffect, useState } from 'htm/preact';
-import { checkSession, earlierEndReason, isSignedIn, json, onSessionChange } from './api.js';
+import { checkSession, earlierEndReason, isSignedIn, json, onSessionChange, path } from './api.js';
 import { grantedNamespaces, loadIdentity } from './identity.js';
-import { Choice, Dialog, Failure, NamespaceLabels, sortedBy, useData, useEvery } from './parts.js';
+import { Badge, Choice, Dialog, Failure, NamespaceLabels, sortedBy, useData, useEvery } from './parts.js';
 import { chooseNamespace, here, link, onNavigation } from './route.js';
 import { SignIn, SignOut } from './sign-in.js';
 import { resumeSingleSignOn } from './sso.js';
 import { Banner, useClusterState } from './status.js';
-import { language, languages, setLanguage, t } from './text.js';
+import { language, languages, number, setLanguage, t } from './text.js';
 
 const NAMESPACES_PERIOD_MILLIS = 15_000;
+const REVIEWS_PERIOD_MILLIS = 15_000;
 const SESSION_PERIOD_MILLIS = 5_000;
 
 /** Each page is loaded when it is opened. One with `below` is reached from that page, and not from the navigation. */
@@ -39,10 +40,21 @@ async function loadNamespaces(identity) {
     .map(({ namespace, displayName }) => [namespace, displayName && displayName !== namespace ? `${displayName} (${namespace})` : namespace]));
 }
 
+/** The open change requests that wait for the user, and those that are outdated. `data` is absent while they are unknown. */
+function useReviews({ page, parts, namespace }, identity, isActive) {
+  const isWanted = page === 'requests' || Boolean(identity.user && !identity.anonymous);
+  const { data, problem, reload } = useData(() => (isWanted ? json('GET', path(['config', 'v1', 'pending-reviews'], { namespace })) : undefined),
+    [isWanted, page, parts[0], namespace]);
+  useEvery(REVIEWS_PERIOD_MILLIS, () => isActive && reload());
+  return { data: problem ? undefined : data, reload };
+}
+
 function Pages({ place, identity, isActive, onSignIn }) {
   const name = PAGES[place.page] ? place.page : FIRST;
   const [page, setPage] = useState();
   const cluster = useClusterState(isActive);
+  const reviews = useReviews(place, identity, isActive);
+  const waitingIn = (id) => (id === 'requests' && reviews.data?.waiting.length) || undefined;
   const { data: known = new Map(), reload } = useData(() => loadNamespaces(identity), [name, place.namespace]);
   useEvery(NAMESPACES_PERIOD_MILLIS, () => isActive && reload());
   useEffect(() => {
@@ -66,12 +78,14 @@ function Pages({ place, identity, isActive, onSignIn }) {
       </select>
     </header>
     <nav aria-label=${t('Main navigation')}>${Object.entries(PAGES).filter(([, { below }]) => !below).map(([id, { title }]) =>
-      html`<a href=${link([id])} aria-current=${id === (PAGES[name].below ?? name) ? 'page' : undefined}>${title()}</a>`)}</nav>
+      html`<a href=${link([id])} aria-current=${id === (PAGES[name].below ?? name) ? 'page' : undefined}
+        title=${waitingIn(id) && t('Waiting for your review: {0}', number(waitingIn(id)))}>${title()}
+        ${waitingIn(id) && html`<span aria-hidden="true">${' '}<${Badge} kind="some">${number(waitingIn(id))}<//></span>`}</a>`)}</nav>
     <div class="content">
       <${Banner} cluster=${cluster} identity=${identity} />
       <main><${NamespaceLabels.Provider} value=${known}>
         ${page?.name === name && html`<${page.view} key=${`${name}/${place.namespace}`} ...${place} identity=${identity}
-          namespaces=${namespaces} cluster=${cluster} />`}
+          namespaces=${namespaces} cluster=${cluster} reviews=${reviews} />`}
       <//></main>
     </div>
   </div>`;

@@ -15,7 +15,7 @@ const ROWS = 10;
 const Tile = ({ href, title, value, kind, children }) =>
   html`<a class="tile" href=${href}><span>${title}</span><b class=${kind}>${value}</b><small>${children}</small></a>`;
 
-export default function Overview({ namespace, cluster }) {
+export default function Overview({ namespace, cluster, reviews: { data: reviews } }) {
   const list = useServices(namespace, { state: 'unhealthy' }, ROWS);
   const { data: fleet, problem } = list;
   const { data: recent, problem: historyProblem } = useChanges(inNamespace(namespace), RECENT_MINUTES, ROWS);
@@ -34,6 +34,9 @@ export default function Overview({ namespace, cluster }) {
           ${t('{0} unavailable, {1} degraded', number(down), number(degraded))}<//>
         <${Tile} href=${link(['services'])} title=${t('Available instances')} value=${t('{0} of {1}', number(fleet.available), number(fleet.instances))}>
           ${t('{0} out of service', number(fleet.outOfService))}<//>`}
+      ${reviews?.total > 0 && html`
+        <${Tile} href=${link(['requests'])} title=${t('Waiting for your review')} kind=${reviews.waiting.length ? 'some' : ''} value=${number(reviews.waiting.length)}>
+          ${t('Pending change requests: {0}', number(reviews.total))}<//>`}
       ${members && html`
         <${Tile} href=${link(['cluster'])} title=${t('Reachable members')} value=${t('{0} of {1}', reachable, members.length)}
           kind=${!leader ? 'bad' : reachable < members.length ? 'some' : 'good'}>${leader ? t('The leader is {0}', nameOf(leader)) : t('no leader')}<//>

@@ -10,9 +10,13 @@ import { t } from './text.js';
 
 const PERIOD_MILLIS = 3000;
 
-export function State({ request: { state, overridden } }) {
+export function State({ request: { state, overridden, stale }, isWaiting }) {
+  if (stale && (state === 'open' || state === 'approved')) {
+    return html`<${Badge} kind="bad">${t('outdated')}<//>`;
+  }
   const [kind, text] = overridden ? ['bad', t('published without approval')]
-    : { open: ['some', t('awaiting review')], approved: ['info', t('approved')], published: ['good', t('published')], closed: ['plain', t('closed')] }[state];
+    : { open: ['some', isWaiting ? t('awaiting your review') : t('awaiting review')],
+      approved: ['info', t('approved')], published: ['good', t('published')], closed: ['plain', t('closed')] }[state];
   return html`<${Badge} kind=${kind}>${text}<//>`;
 }
 
@@ -37,7 +41,7 @@ const Changes = ({ request: { namespace, revision, changes } }) => changes.map((
 const Step = ({ label, user, time, comment }) => html`<div><dt>${label}</dt>
   <dd>${user} <small><${Ago} millis=${Date.parse(time)} /></small>${comment && html`<div>${comment}</div>`}</dd></div>`;
 
-export function ChangeRequest({ id }) {
+export function ChangeRequest({ id, onChanged }) {
   const { data: request, problem, reload } = useData(() => callRequests('GET', [id]), []);
   useEvery(PERIOD_MILLIS, reload);
   const [decision, setDecision] = useState();
@@ -62,7 +66,7 @@ export function ChangeRequest({ id }) {
   };
   const decided = () => {
     seenRevision.current = decision.request.revision;
-    return reload();
+    return Promise.all([reload(), onChanged()]);
   };
   const button = (text, kind, more) => html`<button class=${kind} disabled=${isEditing || (stale && more.step !== 'close')}
     onClick=${() => setDecision({ action: text, request, ...more })}>${text}</button>`;

@@ -11,12 +11,12 @@ const PAGE = 50;
 const MOST_NAMES = 3;
 
 export default function Requests({ parts: [id], ...page }) {
-  return id ? html`<${ChangeRequest} key=${id} id=${id} />` : html`<${List} ...${page} />`;
+  return id ? html`<${ChangeRequest} key=${id} id=${id} onChanged=${page.reviews.reload} />` : html`<${List} ...${page} />`;
 }
 
-function List({ namespace, query: { state = 'open', before }, identity }) {
+function List({ namespace, query: { state = 'open', before }, identity, reviews }) {
   const { data, problem, reload } = useData(() => callRequests('GET', [], { namespace, state, before, limit: PAGE + 1 }), [state, before]);
-  useEvery(PERIOD_MILLIS, reload);
+  useEvery(PERIOD_MILLIS, () => Promise.all([reload(), reviews.reload()]));
   return html`
     <div class="top"><h1>${t('Change requests')}</h1><${Scope} namespace=${namespace} /></div>
     ${namespace ? html`<${Protection} namespace=${namespace} identity=${identity} />`
@@ -30,7 +30,7 @@ function List({ namespace, query: { state = 'open', before }, identity }) {
         row=${(one) => html`<tr key=${one.id}>
           <td class="first"><a class="name" href=${link(['requests', one.id])}>${`#${one.id} ${one.comment}`}</a></td>
           ${!namespace && html`<td>${one.namespace}</td>`}
-          <td><${State} request=${one} /></td>
+          <td><${State} request=${{ ...one, stale: reviews.data?.outdated.includes(one.id) }} isWaiting=${reviews.data?.waiting.includes(one.id)} /></td>
           <td>${one.changes.slice(0, MOST_NAMES).map(({ name }) => name).join(', ')}
             ${one.changes.length > MOST_NAMES && html`${' '}<small>${t('and {0} more', number(one.changes.length - MOST_NAMES))}</small>`}</td>
           <td>${one.author}</td><td><${Ago} millis=${Date.parse(one.updated)} /></td></tr>`} />`}

@@ -62,6 +62,16 @@ function joined(ranges) {
   return result;
 }
 
+/** A boolean that is a whole value or a field of an inline object, as in the server's SecretMask. */
+const BOOLEAN = new RegExp('^(?:- )?["\']?(?:yes|no|on|off)["\']?(?:\\s*$|\\s+(?=#))'
+  + '|(?:^|[{,]|(?<=,)) {0,8}(?:- )?(?:["\']?[\\w./*-]{1,128}["\']? ?[:=] {0,8})?["\']?(?:true|false)["\']?(?:\\s*$|\\s+(?=#)|\\s*[,}\\]]+\\s*)', 'dgi');
+
+/** The parts of a range that are not booleans. */
+function withoutBooleans(text, [from, to]) {
+  const visible = [...text.slice(from, to).matchAll(BOOLEAN)].map(({ indices }) => indices[0].map((index) => from + index));
+  return [...visible, [to]].map(([end], i) => [visible[i - 1]?.[1] ?? from, end]).filter(([start, end]) => start < end);
+}
+
 /** The secrets in a text, as pairs of offsets. None spans two lines. */
 export function secretsIn(text) {
   const ranges = secretsAfterName(text);
@@ -89,7 +99,7 @@ export function secretsIn(text) {
     }
     offset += line.length + 1;
   }
-  return joined(ranges);
+  return joined(ranges).flatMap((range) => withoutBooleans(text, range));
 }
 
 export function masked(text) {

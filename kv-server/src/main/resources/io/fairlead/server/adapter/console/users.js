@@ -2,6 +2,7 @@
 import { html, useState } from 'htm/preact';
 import { ChangeOwnPassword, Confirm, CreateToken, GrantPermission, GrantRole, MapGroup, NewRole, NewUser, SetAnonymousRole, SetPassword, SwitchAuthentication, auth } from './access-changes.js';
 import { base64, bytesOf, endOf, etcd, json, request } from './api.js';
+import { NamespaceAccess } from './namespace-access.js';
 import { Badge, Card, Failure, Table, useData } from './parts.js';
 import { moment, t } from './text.js';
 
@@ -68,7 +69,7 @@ function Roles({ roles, managed, identity, ask }) {
           text: t('Its users lose its permissions, and its API tokens stop working.'), run: () => etcd('auth/role/delete', { role }) })}>${t('Delete')}</button>`}</td></tr>`} />`;
 }
 
-export default function Access({ identity, namespaces }) {
+export default function Access({ identity, namespace, namespaces }) {
   const [dialog, setDialog] = useState();
   const { data, problem, reload } = useData(() => loadAccess(identity), [JSON.stringify(identity)]);
   if (!data) {
@@ -77,6 +78,7 @@ export default function Access({ identity, namespaces }) {
   const { isEnabled, users, roles, tokens, anonymous } = data;
   const managed = roles.filter(({ namespaces: owners }) => identity.root || (owners.length > 0 && owners.every((one) => identity.administers.includes(one))))
     .map(({ role }) => role);
+  const reviewed = namespace && (identity.root || identity.administers.includes(namespace)) ? [namespace] : identity.administers;
   const ask = (view, more) => () => setDialog({ view, ...more });
   const button = (view, text) => html`<button onClick=${ask(view)}>${text}</button>`;
   const remove = (action, title, text, run) => html`<button class="danger" onClick=${ask(Confirm, { title, action, text, run })}>${action}</button>`;
@@ -90,9 +92,12 @@ export default function Access({ identity, namespaces }) {
     </div>
     <${Failure} problem=${problem} />
     ${identity.administers.length > 0 && html`<p class="summary">${t('You administer these namespaces: {0}.', identity.administers.join(', '))}</p>`}
+    ${isEnabled && identity.root && !namespace && html`<p class="summary">${t('Choose a namespace to see who has access to it.')}</p>`}
+    ${isEnabled && reviewed.map((one) => html`<${NamespaceAccess} key=${one} namespace=${one} accounts=${data} />`)}
     ${isAdministrator(identity) && html`<${Card} title=${t('Users')} more=${identity.root ? button(NewUser, t('New user')) : button(GrantRole, t('Add a user to a role'))}>
-      <${Table} headings=${[t('User'), t('Roles'), '']} items=${users} empty=${t('There are no users.')} row=${({ name, person, roles: own }) => html`<tr key=${name}>
-        <td class="first"><b>${name}</b></td>
+      <${Table} headings=${[t('User'), t('Roles'), '']} items=${users} empty=${identity.root ? t('There are no users.') : t('No user has been added to one of your roles directly.')}
+        row=${({ name, person, roles: own }) => html`<tr key=${name}>
+        <td class="first"><b>${name}</b> ${person?.suspended && html`<${Badge} kind="bad">${t('suspended')}<//>`}</td>
         <td>${own.map((role) => html`<span class="chip">${role}${(identity.root || managed.includes(role)) && html`<${Revoke} name=${role} onClick=${ask(Confirm,
           { title: t('Revoke {0} from {1}?', role, name), action: t('Revoke'), run: () => etcd('auth/user/revoke', { name, role }) })} />`}</span>`)}
           ${person?.roles.filter((role) => !own.includes(role)).map((role) => html`<span class="chip">${t('{0} (from a group)', role)}</span>`)}</td>

@@ -107,7 +107,7 @@ class ConsoleTest {
             try (ClientProgram browser = new ClientProgram(environment, command)) {
                 awaitStepsReportedByBrowser(
                         browser,
-                        "maskSecrets mergeEdits mergeCanaries findAndEncrypt propose review overrideAndClose reviewTokenRequest setQuota done");
+                        "maskSecrets mergeEdits mergeCanaries findAndEncrypt propose review overrideAndClose findWaiting reviewTokenRequest setQuota done");
             }
         }
     }
