@@ -203,7 +203,7 @@ async function findWaiting({ bob }) {
   await bob.go('Overview');
   const count = bob.page.getByTitle('Waiting for your review: 1');
   await count.waitFor();
-  await bob.sees('Pending change requests: 2');
+  await bob.sees('Pending requests: 2');
   await bob.look('waiting-overview');
   await bob.go('Change requests');
   await bob.row('The lost key', 'outdated').waitFor();

@@ -465,7 +465,7 @@ export const sentences = {
   'Changed lines with masked text: {0}. Select Show secrets to review them.': '有 {0} 行变更包含被遮盖的内容。请选择“显示敏感值”进行审核。',
   'Waiting for your review: {0}': '待您审核：{0}',
   'Waiting for your review': '待您审核',
-  'Pending change requests: {0}': '待处理的变更申请：{0}',
+  'Pending requests: {0}': '待处理的变更申请：{0}',
   'awaiting your review': '待您审核',
   'local user': '本地用户',
   'single sign-on user': '单点登录用户',

@@ -52,12 +52,15 @@ export function Diff({ before, after, beforeTitle, afterTitle }) {
   }
   const isMasked = (row) => left[row.left] !== clear[0][row.left] || right[row.right] !== clear[1][row.right];
   const maskedCount = changed.filter(isMasked).length;
-  const note = (row) => left[row.left] === right[row.right] && clear[0][row.left] !== clear[1][row.right]
+  // An inserted line can move a changed line to another row than the line that it replaces.
+  const [removedShown, removedClear] = [left, clear[0]].map((lines) => new Set(changed.map((row) => lines[row.left])));
+  const note = (row) => (left[row.left] === right[row.right] ? clear[0][row.left] !== clear[1][row.right]
+    : removedShown.has(right[row.right]) && !removedClear.has(clear[1][row.right]))
     && html`${' '}<${Badge} kind="some">${t('masked value changed')}<//>`;
   const side = (index, own, other, kind, more) => (index === undefined ? html`<td class="number absent"></td><td class="absent"></td>`
     : html`<td class="number ${kind}">${index + 1}</td><td class=${kind}>${kind === 'same' || kind === 'again' ? own : marked(own, other)}${more}</td>`);
   const line = (isChange) => (row) => html`<tr>${side(row.left, left[row.left], right[row.right], isChange ? 'removed' : 'again')}
-    ${side(row.right, right[row.right], left[row.left], isChange ? 'added' : 'same', note(row))}</tr>`;
+    ${side(row.right, right[row.right], left[row.left], isChange ? 'added' : 'same', isChange && note(row))}</tr>`;
   const shown = runs.flatMap(({ isChange, rows }, i) => {
     const [head, tail] = [i === 0 ? 0 : CONTEXT, i === runs.length - 1 ? 0 : CONTEXT];
     const folded = rows.length - head - tail;

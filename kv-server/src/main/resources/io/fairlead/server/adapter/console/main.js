@@ -41,8 +41,9 @@ async function loadNamespaces(identity) {
 }
 
 /** The open change requests that wait for the user, and those that are outdated. `data` is absent while they are unknown. */
-function useReviews({ page, parts, namespace }, identity, isActive) {
-  const isWanted = page === 'requests' || Boolean(identity.user && !identity.anonymous);
+function useReviews({ page, parts, namespace }, identity, cluster, isActive) {
+  // Without a leader, the request would only occupy one of the browser's few connections.
+  const isWanted = Boolean((!cluster.data || cluster.data.leader) && (page === 'requests' || (identity.user && !identity.anonymous)));
   const { data, problem, reload } = useData(() => (isWanted ? json('GET', path(['config', 'v1', 'pending-reviews'], { namespace })) : undefined),
     [isWanted, page, parts[0], namespace]);
   useEvery(REVIEWS_PERIOD_MILLIS, () => isActive && reload());
@@ -53,7 +54,7 @@ function Pages({ place, identity, isActive, onSignIn }) {
   const name = PAGES[place.page] ? place.page : FIRST;
   const [page, setPage] = useState();
   const cluster = useClusterState(isActive);
-  const reviews = useReviews(place, identity, isActive);
+  const reviews = useReviews(place, identity, cluster, isActive);
   const waitingIn = (id) => (id === 'requests' && reviews.data?.waiting.length) || undefined;
   const { data: known = new Map(), reload } = useData(() => loadNamespaces(identity), [name, place.namespace]);
   useEvery(NAMESPACES_PERIOD_MILLIS, () => isActive && reload());

@@ -36,7 +36,7 @@ export default function Overview({ namespace, cluster, reviews: { data: reviews 
           ${t('{0} out of service', number(fleet.outOfService))}<//>`}
       ${reviews?.total > 0 && html`
         <${Tile} href=${link(['requests'])} title=${t('Waiting for your review')} kind=${reviews.waiting.length ? 'some' : ''} value=${number(reviews.waiting.length)}>
-          ${t('Pending change requests: {0}', number(reviews.total))}<//>`}
+          ${t('Pending requests: {0}', number(reviews.total))}<//>`}
       ${members && html`
         <${Tile} href=${link(['cluster'])} title=${t('Reachable members')} value=${t('{0} of {1}', reachable, members.length)}
           kind=${!leader ? 'bad' : reachable < members.length ? 'some' : 'good'}>${leader ? t('The leader is {0}', nameOf(leader)) : t('no leader')}<//>
