@@ -17,6 +17,7 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.common.Json;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Instant;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ final class FakeProvider implements AutoCloseable {
 
     FakeProvider() throws IOException, JOSEException {
         key = new ECKeyGenerator(Curve.P_256).generate();
-        server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         Map<String, Object> metadata = Map.of(
                 "issuer",
                 issuer(),

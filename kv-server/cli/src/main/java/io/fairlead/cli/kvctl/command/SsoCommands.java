@@ -52,6 +52,14 @@ public final class SsoCommands {
         AccessApi api = new AccessApi(context);
         JsonNode all = api.get("/external-users");
         api.printRows(all, all.path("users"), "name", "groups", "roles", "confirmed", "refreshable", "refused");
+        // Not a column, because scripts read the released ones.
+        all.path("users")
+                .valueStream()
+                .filter(user -> user.path("suspended").asBoolean()
+                        && !user.path("refused").asBoolean())
+                .forEach(user -> context.terminal()
+                        .warn("Note: " + user.path("name").asText()
+                                + " is suspended until the identity provider confirms the person"));
     }
 
     private static JsonNode mapping(String group, String role) {
