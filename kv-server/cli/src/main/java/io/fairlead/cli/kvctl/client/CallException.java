@@ -48,13 +48,20 @@ public final class CallException extends CommandException {
         return reason.contains("requests per second");
     }
 
+    /** Returns whether the token has expired, or predates a change of the authentication settings. */
+    boolean needsNewToken() {
+        return status == Code.UNAUTHENTICATED
+                || reason.contains("user name is empty")
+                || reason.contains("revision of auth store is old");
+    }
+
     /** Returns whether the endpoint does not implement the request. */
     public boolean isUnsupported() {
         return status == Code.UNIMPLEMENTED;
     }
 
     /** Returns whether the member was unavailable or timed out, as opposed to rejecting the request. */
-    boolean isUnavailableOrTimedOut() {
+    public boolean isUnavailableOrTimedOut() {
         return status == Code.UNAVAILABLE || status == Code.DEADLINE_EXCEEDED;
     }
 

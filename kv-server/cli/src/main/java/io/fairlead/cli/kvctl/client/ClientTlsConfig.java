@@ -6,11 +6,13 @@ import io.netty.handler.ssl.ApplicationProtocolConfig;
 import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.File;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,11 @@ public record ClientTlsConfig(
         return endpoint.scheme().isEmpty()
                 ? encryptsByDefault || caFile != null || certificate != null
                 : endpoint.scheme().equals("https");
+    }
+
+    /** Returns the TLS context for the JDK's own clients. */
+    public SSLContext jdkContext() {
+        return ((JdkSslContext) buildContext()).context();
     }
 
     private SslContext buildContext() {

@@ -1,5 +1,7 @@
 package io.fairlead.cli.kvctl.client;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.fairlead.cli.kvctl.common.CommandException;
@@ -12,10 +14,12 @@ import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -63,6 +67,16 @@ public final class ClusterClient implements AutoCloseable {
             Duration keepAliveTime,
             Duration keepAliveTimeout,
             Consumer<String> debugLog) {
+        /** Returns the value of the HTTP header {@code Authorization}, if there are credentials. */
+        public Optional<String> authorization() {
+            return apiToken != null
+                    ? Optional.of("Bearer " + apiToken)
+                    : Optional.ofNullable(user)
+                            .map(login -> "Basic "
+                                    + Base64.getEncoder()
+                                            .encodeToString((login.name() + ":" + login.password()).getBytes(UTF_8)));
+        }
+
         /** Returns a copy for other endpoints, with a token or without any credentials. */
         public Config with(List<Endpoint> others, @Nullable String token) {
             return new Config(
@@ -144,6 +158,21 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     private <A> A call(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, long nanos) {
+        Credentials user = config.user();
+        boolean hadToken = token != null;
+        try {
+            return callOnce(endpoint, method, request, parser, nanos);
+        } catch (CallException e) {
+            if (user == null || !hadToken || !e.needsNewToken()) {
+                throw e;
+            }
+            // A long-running command outlives its token. The request was not applied.
+            token = authenticate(endpoint, user);
+            return callOnce(endpoint, method, request, parser, nanos);
+        }
+    }
+
+    private <A> A callOnce(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, long nanos) {
         Map<String, String> metadata = buildAuthMetadata(endpoint);
         long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
         if (millis <= LONGEST_TIMEOUT_MILLIS) {

@@ -27,7 +27,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -305,13 +304,7 @@ public final class HttpApiClient {
         if (call.type.equals(EVENTS) || call.type.equals(JSON)) {
             request.header("Accept", call.type);
         }
-        ClusterClient.Credentials user = config.user();
-        if (config.apiToken() != null) {
-            request.header("Authorization", "Bearer " + config.apiToken());
-        } else if (user != null) {
-            byte[] login = (user.name() + ":" + user.password()).getBytes(StandardCharsets.UTF_8);
-            request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
-        }
+        config.authorization().ifPresent(value -> request.header("Authorization", value));
         config.debugLog().accept(call.method + " " + call.path + " at " + endpoint);
         try {
             return clients.computeIfAbsent(endpoint, any -> newClient(tls)).send(request.build(), call.handler);
