@@ -4,7 +4,7 @@
   <groupId>trial</groupId>
   <artifactId>clients</artifactId>
   <version>1</version>
-  <description>The programs of FrameworksTest and ConfigServerComparisonTest, a profile each: -Dclient=NAME compile</description>
+  <description>The programs of FrameworksTest, BridgeProof and ConfigServerComparisonTest, a profile each: -Dclient=NAME compile</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -63,6 +63,22 @@
         <dependency><groupId>org.apache.curator</groupId><artifactId>curator-x-discovery</artifactId><version>5.9.0</version></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-nop</artifactId><version>2.0.20</version></dependency>
         <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>2.0.20</version></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <id>spring</id>
+      <activation><property><name>client</name><value>spring</value></property></activation>
+      <properties><program>SpringCycle</program></properties>
+      <dependencyManagement>
+        <dependencies>
+          <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-dependencies</artifactId><version>3.5.16</version><type>pom</type><scope>import</scope></dependency>
+        </dependencies>
+      </dependencyManagement>
+      <dependencies>
+        <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId></dependency>
+        <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter-consul-discovery</artifactId><version>4.3.0</version></dependency>
+        <dependency><groupId>org.springframework.cloud</groupId><artifactId>spring-cloud-starter-zookeeper-discovery</artifactId><version>4.3.0</version></dependency>
+        <dependency><groupId>com.alibaba.cloud</groupId><artifactId>spring-cloud-starter-alibaba-nacos-discovery</artifactId><version>2025.0.0.0</version></dependency>
       </dependencies>
     </profile>
     <profile>

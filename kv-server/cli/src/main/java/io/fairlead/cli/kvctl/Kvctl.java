@@ -6,6 +6,7 @@ import io.fairlead.cli.kvctl.command.AnonymousCommands;
 import io.fairlead.cli.kvctl.command.ApplyCommand;
 import io.fairlead.cli.kvctl.command.AuthCommands;
 import io.fairlead.cli.kvctl.command.BenchCommand;
+import io.fairlead.cli.kvctl.command.BridgeCommand;
 import io.fairlead.cli.kvctl.command.CanaryCommands;
 import io.fairlead.cli.kvctl.command.ChangeRequestCommands;
 import io.fairlead.cli.kvctl.command.CheckCommands;
@@ -119,6 +120,7 @@ public final class Kvctl {
             "webhook",
             "store",
             "zookeeper",
+            "bridge",
             "downgrade",
             "login",
             "logout",
@@ -133,27 +135,18 @@ public final class Kvctl {
             "completion");
 
     /** The abbreviations that were unique in a release, and that now also match a newer command. */
-    private static final Map<String, String> ABBREVIATIONS = Map.of(
-            "lo",
-            "lock",
-            "w",
-            "watch",
-            "config cl",
-            "clone",
-            "config de",
-            "delete",
-            "config del",
-            "delete",
-            "config dele",
-            "delete",
-            "config delet",
-            "delete",
-            "config r",
-            "rollback",
-            "config s",
-            "search",
-            "config se",
-            "search");
+    private static final Map<String, String> ABBREVIATIONS = Map.ofEntries(
+            Map.entry("b", "bench"),
+            Map.entry("lo", "lock"),
+            Map.entry("w", "watch"),
+            Map.entry("config cl", "clone"),
+            Map.entry("config de", "delete"),
+            Map.entry("config del", "delete"),
+            Map.entry("config dele", "delete"),
+            Map.entry("config delet", "delete"),
+            Map.entry("config r", "rollback"),
+            Map.entry("config s", "search"),
+            Map.entry("config se", "search"));
 
     private final CommandContext session;
     private final List<String> arguments;
@@ -212,6 +205,7 @@ public final class Kvctl {
             case "webhook" -> new WebhookCommands(session);
             case "store" -> new StoreCommands(session);
             case "zookeeper" -> new ZooKeeperCommands(session);
+            case "bridge" -> new BridgeCommand(session);
             case "token" -> new TokenCommands(session);
             case "anonymous" -> new AnonymousCommands(session);
             case "sso" -> new SsoCommands(session);
@@ -393,7 +387,7 @@ public final class Kvctl {
                     CommandException.FAILED,
                     describeUnmatchedArgument(unmatched, command) + "\n  " + usageHint(command));
         }
-        if (!command.getSubcommands().isEmpty()) {
+        if (!command.getSubcommands().isEmpty() && !(command.getCommand() instanceof BridgeCommand)) {
             HelpFormatter.configure(command);
             command.usage(command.getOut());
             return 0;

@@ -16,18 +16,18 @@ import java.util.stream.Stream;
 /**
  * Runs a real Consul cluster on loopback addresses: a server on the first, and a client agent on each of the others.
  */
-final class RealConsul implements AutoCloseable {
+public final class RealConsul implements AutoCloseable {
     private final List<Process> processes = new ArrayList<>();
     private final Map<String, InetSocketAddress> agents = new LinkedHashMap<>();
     private String seed = "";
 
-    static boolean isInstalled() {
+    public static boolean isInstalled() {
         return Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
                 .anyMatch(directory -> Files.isExecutable(Path.of(directory, "consul")));
     }
 
     /** Starts an agent without waiting for it. The first one is the server. */
-    void startAgent(Path directory, String host, String node) throws IOException {
+    public void startAgent(Path directory, String host, String node, String... options) throws IOException {
         int http = FreePort.next();
         int serf = FreePort.next();
         List<String> command =
@@ -38,6 +38,7 @@ final class RealConsul implements AutoCloseable {
                 "disable_update_check=true disable_coordinates=true check_update_interval=\"0s\" connect{enabled=false}"
                         + " ports{http=%d dns=-1 grpc=-1 serf_lan=%d serf_wan=-1 server=%d}"
                                 .formatted(http, serf, FreePort.next())));
+        command.addAll(List.of(options));
         if (seed.isEmpty()) {
             seed = host + ":" + serf;
             command.add("-dev");
@@ -57,7 +58,7 @@ final class RealConsul implements AutoCloseable {
         agents.put(host, new InetSocketAddress(host, http));
     }
 
-    InetSocketAddress agentAddressOf(String host) {
+    public InetSocketAddress agentAddressOf(String host) {
         return Objects.requireNonNull(agents.get(host));
     }
 

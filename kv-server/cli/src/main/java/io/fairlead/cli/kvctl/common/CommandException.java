@@ -14,7 +14,7 @@ public class CommandException extends RuntimeException {
     public static final int BAD_OPTION = 4;
     /** The exit code for a command that was interrupted, or canceled by the server. */
     public static final int INTERRUPTED = 5;
-    /** The exit code for a dry run that found changes to apply. */
+    /** The exit code for a dry run that found changes to apply, and for a peer that is still needed. */
     public static final int DRIFT = 6;
     /** The exit code for missing, malformed or conflicting arguments. */
     public static final int BAD_ARGUMENTS = 128;

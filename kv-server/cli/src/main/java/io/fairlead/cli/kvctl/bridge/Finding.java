@@ -1,0 +1,34 @@
+package io.fairlead.cli.kvctl.bridge;
+
+import java.util.Locale;
+import java.util.Objects;
+
+/** One line of a bridge's status. */
+public record Finding(Kind kind, String subject, String detail) {
+    /** All kinds but the last are reasons to keep the peer running. */
+    public enum Kind {
+        /** A read or a write has failed. */
+        ERROR,
+        /** Data was written on the side that receives the copies. */
+        CONFLICT,
+        /** A service still registers at the peer. */
+        REGISTERED,
+        /** The peer has something that the bridge does not carry over. */
+        NOT_COPIED,
+        /** The sides are not yet in step. */
+        DIFFERS,
+        NOTE;
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT).replace('_', '-');
+        }
+    }
+
+    public static Finding error(String subject, RuntimeException failure) {
+        return new Finding(Kind.ERROR, subject, Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+    }
+
+    public boolean needsPeer() {
+        return kind != Kind.NOTE;
+    }
+}
