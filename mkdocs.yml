@@ -86,6 +86,7 @@ nav:
       - Change requests: config/change-requests.md
       - Circuit breaker example: examples/resilience/README.md
   - Compatibility and migration:
+      - Migrate a running fleet: compatibility/migration.md
       - etcd: compatibility/etcd.md
       - Kubernetes: compatibility/kubernetes.md
       - Eureka: compatibility/eureka.md
@@ -122,6 +123,7 @@ nav:
       - Failure modes: operations/failure-modes.md
       - Troubleshooting: operations/troubleshooting.md
       - Key history and rollback: operations/history.md
+      - Bridge and two sites: operations/bridge.md
       - Import from ZooKeeper: operations/zookeeper-import.md
       - Web console: operations/console.md
   - Raft library:

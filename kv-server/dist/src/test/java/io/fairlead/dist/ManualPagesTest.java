@@ -101,7 +101,9 @@ class ManualPagesTest {
                 .toList();
         for (Path page : listMarkdownPages()) {
             if (others.contains(page)
-                    || (page.getParent().endsWith("compatibility") && !page.endsWith("integrations.md"))) {
+                    || (page.getParent().endsWith("compatibility")
+                            && !page.endsWith("integrations.md")
+                            && !page.endsWith("migration.md"))) {
                 assertThat(Files.readAllLines(page).stream().filter(line -> line.startsWith("## ")))
                         .as(page.toString())
                         .containsExactly("## Connect", "## Supported", "## Differences", "## Migration");
