@@ -62,7 +62,7 @@ final class Provider {
 
     Provider(OptionValues options) {
         this.options = options;
-        http = new ProviderHttp(SsoOption.CA_FILE.fileIn(options));
+        http = new ProviderHttp(SsoOption.CA_FILE.fileIn(options), System.getenv());
         idTokens = new IdTokens(http, options.list(SsoOption.TRUSTED_AUDIENCES));
     }
 
