@@ -83,8 +83,11 @@ public final class NamespaceAccess {
     }
 
     private static String describe(Permission permission) {
-        String access =
-                permission.getAdmin() ? "admin" : permission.getPermType() == Permission.Type.READ ? "read" : "write";
+        String access = permission.getAdmin()
+                ? "admin"
+                : permission.getApprove()
+                        ? "approve"
+                        : permission.getPermType() == Permission.Type.READ ? "read" : "write";
         return access + " " + (permission.getGrant().isEmpty() ? "keys" : permission.getGrant());
     }
 
