@@ -291,10 +291,11 @@ class BridgeTest {
 
     @Test
     void zookeeper_copies_pass_to_the_next_session_and_dubbo_mappings_are_merged() throws Exception {
-        try (TestingServer server = startZooKeeper()) {
+        try (TestingServer server = startZooKeeper();
+                CuttableLink link = new CuttableLink(server.getPort())) {
             ZooKeeper client = new ZooKeeper(server.getConnectString(), 60_000, event -> {});
             try {
-                checkZooKeeper(client, "--peer zookeeper://" + server.getConnectString() + " -n t-zk --prefix /app");
+                checkZooKeeper(client, link, "--peer zookeeper://127.0.0.1:" + link.port() + " -n t-zk --prefix /app");
             } finally {
                 stopBridges();
                 client.close();
@@ -319,7 +320,7 @@ class BridgeTest {
                 true);
     }
 
-    private void checkZooKeeper(ZooKeeper client, String options) throws Exception {
+    private void checkZooKeeper(ZooKeeper client, CuttableLink link, String options) throws Exception {
         String chroot = "/znodes/v1/fairlead/ns/t-zk";
         for (String node : List.of(
                 "/services=",
@@ -363,10 +364,14 @@ class BridgeTest {
                 .hasSize(1)
                 .isNotEqualTo(before));
         assertThat(client.exists(provider, false).getEphemeralOwner()).isNotEqualTo(owner);
+        long successor = client.exists(provider, false).getEphemeralOwner();
+
+        link.reset();
         client.delete("/services/old/1", -1);
         client.setData("/app/limit", "6".getBytes(UTF_8), -1);
         await(() -> assertThat(east.lookUp("t-zk", "old")).contains("'instances':[]"));
         await(() -> assertThat(east.get(chroot + "/app/limit?raw")).isEqualTo("6"));
+        assertThat(client.exists(provider, false).getEphemeralOwner()).isEqualTo(successor);
     }
 
     @Test

@@ -5,7 +5,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 
 /** Forwards a loopback port. While it is cut, connections stay open and carry nothing, as in a network failure. */
@@ -13,6 +16,7 @@ final class CuttableLink implements AutoCloseable {
     private static final Executor THREADS = DaemonThreads.perTask("link");
 
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
+    private final Queue<Socket> clients = new ConcurrentLinkedQueue<>();
     private volatile CompletableFuture<Boolean> healed = CompletableFuture.completedFuture(true);
 
     CuttableLink(int target) throws IOException {
@@ -20,6 +24,7 @@ final class CuttableLink implements AutoCloseable {
             while (!listener.isClosed()) {
                 try {
                     Socket client = listener.accept();
+                    clients.add(client);
                     Socket server = new Socket(InetAddress.getLoopbackAddress(), target);
                     THREADS.execute(() -> forward(client, server));
                     THREADS.execute(() -> forward(server, client));
@@ -46,6 +51,13 @@ final class CuttableLink implements AutoCloseable {
 
     int port() {
         return listener.getLocalPort();
+    }
+
+    /** Closes the present connections. */
+    void reset() throws IOException {
+        for (Socket client : List.copyOf(clients)) {
+            client.close();
+        }
     }
 
     void cut() {

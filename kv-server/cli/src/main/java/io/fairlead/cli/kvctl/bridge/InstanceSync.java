@@ -142,6 +142,12 @@ public final class InstanceSync {
                 copies.stream().filter(copy -> !copy.equals(best)).forEach(surplus::add);
                 if (current.isPresent()) {
                     missing.remove(identity);
+                    if (!best.instance().isAvailable()) {
+                        round.report(
+                                Kind.DIFFERS,
+                                label(best.instance()),
+                                "only its copy at " + target.name + " is unavailable");
+                    }
                 } else if (original == null) {
                     round.report(
                             Kind.DIFFERS,

@@ -10,7 +10,9 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
+import org.jspecify.annotations.Nullable;
 
 /** Reads znodes again only after their watches have fired. <b>Threads:</b> one. */
 final class ZnodeCache<T> {
@@ -28,7 +30,9 @@ final class ZnodeCache<T> {
             changed.add(event.getPath());
         }
     };
-    private long sessionId;
+
+    /** The client that has the watches. */
+    private @Nullable ZooKeeper watching;
 
     ZnodeCache(ZooKeeperSession session, Decoder<T> decoder) {
         this.session = session;
@@ -37,22 +41,22 @@ final class ZnodeCache<T> {
 
     /** Starts a read. It fails without a connection, because the cache may then be outdated. Returns the session's ID. */
     long refresh() {
-        long current = session.call(zooKeeper -> {
+        ZooKeeper current = session.call(zooKeeper -> {
             if (zooKeeper.exists("/", false) == null) {
                 throw new RejectedException("the chroot in --peer does not exist");
             }
-            return zooKeeper.getSessionId();
+            return zooKeeper;
         });
-        if (current != sessionId) {
+        if (!current.equals(watching)) {
             children.clear();
             values.clear();
-            sessionId = current;
+            watching = current;
         }
         for (String path = changed.poll(); path != null; path = changed.poll()) {
             children.remove(path);
             values.remove(path);
         }
-        return current;
+        return current.getSessionId();
     }
 
     /** The paths of a znode's children; none if it does not exist. */

@@ -19,6 +19,8 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.KeeperException;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
+import org.apache.zookeeper.client.ConnectStringParser;
+import org.apache.zookeeper.client.StaticHostProvider;
 import org.apache.zookeeper.client.ZKClientConfig;
 import org.jspecify.annotations.Nullable;
 
@@ -30,17 +32,35 @@ final class ZooKeeperSession implements AutoCloseable {
 
     @SuppressWarnings("try") // The inherited close() can throw an InterruptedException.
     private static final class Client extends ZooKeeper {
+        volatile boolean isAbandoned;
+
         Client(String servers, int timeoutMillis, ZKClientConfig settings) throws IOException {
             super(servers, timeoutMillis, event -> {}, settings);
         }
 
+        Client(String servers, int timeoutMillis, ZKClientConfig settings, Client resumed) throws IOException {
+            super(
+                    servers,
+                    timeoutMillis,
+                    event -> {},
+                    resumed.getSessionId(),
+                    resumed.getSessionPasswd(),
+                    false,
+                    new StaticHostProvider(new ConnectStringParser(servers).getServerAddresses()),
+                    settings);
+        }
+
         void abandon() {
-            cnxn.disconnect();
+            if (getState().isAlive()) {
+                isAbandoned = true;
+                cnxn.disconnect();
+            }
         }
     }
 
     private final String servers;
     private final Duration timeout;
+    private final int maxAttempts;
     private final ClusterClient.@Nullable Credentials user;
     private final ZKClientConfig settings = new ZKClientConfig();
     private @Nullable Client client;
@@ -50,6 +70,7 @@ final class ZooKeeperSession implements AutoCloseable {
         this.timeout = timeout;
         servers = config.endpoints().stream().map(Endpoint::text).collect(Collectors.joining(",")) + chroot;
         user = config.user();
+        maxAttempts = 2 * config.endpoints().size() - 1; // Each client begins with a random server.
         settings.setProperty(
                 ZKClientConfig.ZOOKEEPER_REQUEST_TIMEOUT,
                 Long.toString(config.timeout().toMillis()));
@@ -80,7 +101,10 @@ final class ZooKeeperSession implements AutoCloseable {
             throw new IOException("the bridge has stopped");
         }
         if (client == null || !client.getState().isAlive()) {
-            client = new Client(servers, (int) timeout.toMillis(), settings);
+            int millis = (int) timeout.toMillis();
+            client = client != null && client.isAbandoned && client.getSessionId() != 0
+                    ? new Client(servers, millis, settings, client)
+                    : new Client(servers, millis, settings);
             if (user != null) {
                 client.addAuthInfo("digest", (user.name() + ":" + user.password()).getBytes(UTF_8));
             }
@@ -88,13 +112,22 @@ final class ZooKeeperSession implements AutoCloseable {
         return client;
     }
 
+    /** Repeats a call after a lost connection. All writes compare, so that is safe. */
     <T> T call(Call<T> call) {
         try {
-            return call.on(client());
-        } catch (KeeperException.ConnectionLossException
-                | KeeperException.SessionExpiredException
-                | KeeperException.RequestTimeoutException
-                | IOException e) {
+            for (int attempt = 1; ; attempt++) {
+                Client used = client();
+                try {
+                    return call.on(used);
+                } catch (KeeperException.ConnectionLossException | KeeperException.RequestTimeoutException e) {
+                    // After a timeout, ZooKeeper's client can stop reconnecting. Another one resumes the session.
+                    used.abandon();
+                    if (attempt == maxAttempts) {
+                        throw new IOException(e);
+                    }
+                }
+            }
+        } catch (KeeperException.SessionExpiredException | IOException e) {
             throw new UncheckedIOException("no connection to " + servers, new IOException(e));
         } catch (KeeperException e) {
             throw new RejectedException(String.valueOf(e.getMessage()));
