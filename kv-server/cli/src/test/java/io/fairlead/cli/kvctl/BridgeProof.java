@@ -57,6 +57,7 @@ class BridgeProof {
     Path directory;
 
     private final Deque<AutoCloseable> running = new ArrayDeque<>();
+    private final StringBuilder furtherAgents = new StringBuilder();
 
     @AfterEach
     void stopAll() throws Exception {
@@ -71,10 +72,14 @@ class BridgeProof {
     }
 
     private static void await(String what, Callable<Boolean> condition) {
-        Awaitility.await(what).atMost(Duration.ofMinutes(5)).ignoreExceptions().until(condition);
+        Awaitility.await(what)
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(5))
+                .ignoreExceptions()
+                .until(condition);
     }
 
-    private int startPeer(String scheme) throws Exception {
+    private int startPeer(String scheme, int agents) throws Exception {
         if (scheme.equals("consul")) {
             RealConsul consul = own(new RealConsul());
             consul.startAgent(directory, "127.0.0.1", "n1", "-log-level=warn");
@@ -83,6 +88,16 @@ class BridgeProof {
             await(
                     "Consul",
                     () -> http.send("GET", "/v1/health/service/consul").body().contains("serfHealth"));
+            for (int i = 2; i <= agents; i++) {
+                String host = "127.0.0." + i;
+                String node = "n" + i;
+                consul.startAgent(directory, host, node, "-log-level=warn");
+                furtherAgents.append(
+                        "," + host + ":" + consul.agentAddressOf(host).getPort());
+                await(
+                        node,
+                        () -> http.send("GET", "/v1/health/node/" + node).body().contains("serfHealth"));
+            }
             return port;
         }
         if (scheme.equals("zookeeper")) {
@@ -111,8 +126,8 @@ class BridgeProof {
         Process bridge = new ProcessBuilder(java(
                         System.getProperty("java.class.path"),
                         "-Xms32m -Dio.netty.allocator.type=unpooled " + Kvctl.class.getName()
-                                + " --endpoints 127.0.0.1:%d bridge --peer %s://127.0.0.1:%d --name new --peer-name old"
-                                        .formatted(port, scheme, peerPort)))
+                                + " --endpoints 127.0.0.1:%d bridge --peer %s://127.0.0.1:%d%s --name new --peer-name old"
+                                        .formatted(port, scheme, peerPort, furtherAgents)))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -167,7 +182,7 @@ class BridgeProof {
     void cycle_moves_there_and_back_without_a_failed_call(String framework, String scheme) throws Exception {
         int zooKeeperPort = FreePort.next();
         TestMember member = own(new TestMember("--zookeeper-port=" + zooKeeperPort));
-        int oldPort = startPeer(scheme);
+        int oldPort = startPeer(scheme, 1);
         CuttableLink toNew = own(new CuttableLink(member.port()));
         CuttableLink toOld = own(new CuttableLink(oldPort));
         Process bridge = startBridge(toNew.port(), scheme, toOld.port());
@@ -315,7 +330,7 @@ class BridgeProof {
     void large_fleet_is_kept_in_step_within_256_mib(String scheme) throws Exception {
         TestMember member = own(new TestMember());
         HttpTester http = new HttpTester(member.port());
-        int oldPort = startPeer(scheme);
+        int oldPort = startPeer(scheme, 10);
         List<Fleet> sides = List.of(fleet("fairlead", member.port()), fleet(scheme, oldPort));
         Parallel.THREADS.forEach(
                 IntStream.rangeClosed(1, INSTANCES).boxed().toList(),

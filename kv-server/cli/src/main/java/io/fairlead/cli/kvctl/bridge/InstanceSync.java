@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -28,7 +29,9 @@ public final class InstanceSync {
     static final Duration RECOVERY_TIME = Duration.ofMinutes(1);
 
     /** A large first copy is split into rounds, so that it does not hold up removals. */
-    private static final int PUTS_PER_ROUND = 1_000;
+    private static final Duration PUT_TIME_PER_ROUND = Duration.ofSeconds(2);
+
+    private static final int MIN_PUTS_PER_ROUND = 100;
 
     /**
      * The options that all namespaces share.
@@ -226,15 +229,14 @@ public final class InstanceSync {
             rejected.retainAll(missing.stream().map(Candidate::mark).collect(Collectors.toSet()));
             List<Candidate> batch = missing.stream()
                     .sorted(Comparator.comparing(one -> rejected.contains(one.mark())))
-                    .limit(round.mayWrite() ? PUTS_PER_ROUND : Long.MAX_VALUE)
                     .toList();
-            if (batch.size() < missing.size()) {
-                round.report(
-                        Kind.DIFFERS,
-                        namespace,
-                        "copy " + (missing.size() - batch.size()) + " more instances to " + target.name);
-            }
+            long deadline = nanoClock.getAsLong() + PUT_TIME_PER_ROUND.toNanos();
+            AtomicInteger started = new AtomicInteger();
             parallel.forEach(batch, one -> {
+                if (started.incrementAndGet() > MIN_PUTS_PER_ROUND && nanoClock.getAsLong() - deadline > 0) {
+                    round.report(Kind.DIFFERS, label(one.instance()), "copy to " + target.name);
+                    return;
+                }
                 Runnable put = () -> target.store.put(
                         Copies.copyOf(one.instance(), one.targetName(), source.name, one.mark()),
                         previous.get(Copies.identityIn(one.mark())));

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -190,36 +191,48 @@ final class ConsulServices implements InstanceStore {
                 .put("TTL", ttl.toSeconds() + "s")
                 .put("Status", "passing")
                 .put("DeregisterCriticalServiceAfter", "1m");
-        Endpoint agent = http.send(
-                        "PUT", "/v1/agent/service/register", ByteString.copyFromUtf8(json.toString()), Map.of())
-                .checked()
-                .endpoint();
+        String node = previous == null ? nextAgent() : previous.location();
+        callAgent(node, "service/register", json.toString());
         if (previous != null && !previous.isRenewable()) {
             // A registration keeps the status of an expired check.
-            http.sendTo(agent, "PUT", "/v1/agent/check/pass/service:" + copy.id(), ByteString.EMPTY, Map.of())
-                    .checked();
+            callAgent(node, "check/pass/service:" + copy.id(), "");
         }
     }
 
     @Override
     public void remove(Registration copy) {
-        callAgent(copy, "/v1/agent/service/deregister/");
+        callAgent(
+                copy.location(),
+                "service/deregister/" + urlEncode(copy.instance().id()),
+                "");
     }
 
     @Override
     public void renew(List<Registration> copies) {
-        Parallel.THREADS.forEachDespiteRejections(copies, copy -> callAgent(copy, "/v1/agent/check/pass/service:"));
+        Parallel.THREADS.forEachDespiteRejections(
+                copies,
+                copy -> callAgent(
+                        copy.location(),
+                        "check/pass/service:" + urlEncode(copy.instance().id()),
+                        ""));
     }
 
-    private void callAgent(Registration copy, String path) {
-        Endpoint agent = agents.get(copy.location());
+    /** The agents share the copies, because an agent visits all of its services at each call. */
+    private String nextAgent() {
+        List<String> nodes = List.copyOf(agents.keySet());
+        return nodes.isEmpty() ? "" : nodes.get(ThreadLocalRandom.current().nextInt(nodes.size()));
+    }
+
+    private void callAgent(String node, String path, String body) {
+        Endpoint agent = agents.get(node);
+        if (agent == null) {
+            throw new RejectedException("its agent does not respond");
+        }
         try {
-            if (agent != null) {
-                http.sendTo(agent, "PUT", path + urlEncode(copy.instance().id()), ByteString.EMPTY, Map.of())
-                        .checked();
-            }
+            http.sendTo(agent, "PUT", "/v1/agent/" + path, ByteString.copyFromUtf8(body), Map.of())
+                    .checked();
         } catch (UncheckedIOException e) {
-            agents.remove(copy.location());
+            agents.remove(node);
             throw e;
         }
     }
