@@ -1,5 +1,7 @@
 package io.fairlead.server.service.configcenter;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,6 +16,8 @@ public final class SecretMask {
 
     /** Replaces an encrypted value. */
     public static final String ENCRYPTED = "{cipher}...";
+
+    private static final Pattern MASK = Pattern.compile(Pattern.quote(CLEAR) + "|" + Pattern.quote(ENCRYPTED));
 
     private static final String NAME =
             "(?:password|passwd|passphrase|(?<![a-z])pass|pwd|secret|token(?!s(?<=max[-_.]?tokens))|credential|authorization"
@@ -160,6 +164,22 @@ public final class SecretMask {
     /** Returns whether a line of a masked text has a mask. */
     public static boolean isMasked(String line) {
         return line.contains(CLEAR) || line.contains(ENCRYPTED);
+    }
+
+    /** Returns what the masks of a line stand for. */
+    static List<String> hiddenParts(String line, String masked) {
+        String[] visible = MASK.split(masked, -1);
+        List<String> hidden = new ArrayList<>();
+        int start = visible[0].length();
+        for (int i = 1; i < visible.length; i++) {
+            int end = i == visible.length - 1 ? line.length() - visible[i].length() : line.indexOf(visible[i], start);
+            if (end < start) {
+                return List.of(line); // Asterisks next to a mask make its position ambiguous.
+            }
+            hidden.add(line.substring(start, end));
+            start = end + visible[i].length();
+        }
+        return hidden;
     }
 
     private static String hide(String value) {

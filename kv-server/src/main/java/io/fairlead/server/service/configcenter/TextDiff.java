@@ -92,7 +92,7 @@ public final class TextDiff implements DiffAlgorithmListener {
                         + "\n";
     }
 
-    /** Returns {@code after} with a note on each line that looks like one that it replaces, but differs below its mask. */
+    /** Returns {@code after} with a note on each line whose masked text differs from that of the lines that it replaces. */
     private static List<String> markHiddenChanges(
             List<String> before,
             List<String> after,
@@ -101,16 +101,18 @@ public final class TextDiff implements DiffAlgorithmListener {
             List<Change> changes) {
         BitSet marked = new BitSet();
         for (Change change : changes) {
-            Set<String> masked = new HashSet<>();
-            Set<String> clear = new HashSet<>();
+            Set<List<String>> replaced = new HashSet<>();
             for (int i = change.startOriginal; i < change.endOriginal; i++) {
                 if (SecretMask.isMasked(before.get(i))) {
-                    masked.add(before.get(i));
-                    clear.add(clearBefore.get(i));
+                    replaced.add(SecretMask.hiddenParts(clearBefore.get(i), before.get(i)));
                 }
             }
             for (int i = change.startRevised; i < change.endRevised; i++) {
-                marked.set(i, masked.contains(after.get(i)) && !clear.contains(clearAfter.get(i)));
+                marked.set(
+                        i,
+                        !replaced.isEmpty()
+                                && SecretMask.isMasked(after.get(i))
+                                && !replaced.contains(SecretMask.hiddenParts(clearAfter.get(i), after.get(i))));
             }
         }
         return new AbstractList<>() {

@@ -76,4 +76,13 @@ class SecretMaskTest {
     void long_secret_is_masked() {
         assertThat(SecretMask.apply("token: \"" + "x".repeat(500_000) + "\"")).isEqualTo("token: \"********\"\n");
     }
+
+    @Test
+    void changed_secret_is_marked_next_to_a_visible_change() {
+        String url = "url: jdbc:mysql://db/x?password=%s&pool=%d";
+        assertThat(TextDiff.masked("a", url.formatted("old", 1), "b", url.formatted("new", 2)))
+                .contains("pool=2 (masked value changed)");
+        assertThat(TextDiff.masked("a", url.formatted("old", 1), "b", url.formatted("old", 2)))
+                .endsWith("pool=2\n");
+    }
 }
