@@ -279,10 +279,12 @@ class BridgeTest {
             east.send("POST", "/registry/v1/services/api/instances/1/drain?namespace=t-consul", "");
             await(() -> assertThat(east.lookUp("t-consul", "web")).contains("'instances':[]"));
             await(() -> assertThat(get.apply("health/service/api")).isEqualTo("[]"));
+            put.accept("session/destroy/" + session, "");
+            await(() -> assertThat(east.get("/v1/kv/app/consul/leader?raw")).isEqualTo("me"));
             bridge("direction to-peer --peer-name consul");
             east.send("PUT", "/v1/kv/app/consul/a%20b", "2");
             put.accept("agent/service/deregister/web", "");
-            put.accept("session/destroy/" + session, "");
+
             awaitStatus("consul", 0, "can be switched off");
             assertThat(get.apply("kv/app/consul/a%20b?raw")).isEqualTo("2");
             stopBridges();
@@ -305,10 +307,14 @@ class BridgeTest {
 
     /** Starts a real server with the setting that the manual asks for. */
     static TestingServer startZooKeeper() throws Exception {
+        return startZooKeeper(FreePort.next());
+    }
+
+    private static TestingServer startZooKeeper(int port) throws Exception {
         return new TestingServer(
                 new InstanceSpec(
                         null,
-                        FreePort.next(),
+                        port,
                         -1,
                         -1,
                         true,
@@ -384,5 +390,23 @@ class BridgeTest {
         assertThat(bridge(options).out()).contains("znode /secured, copy to fairlead");
         assertThat(bridge(options.replace("bridge:bridge", "bridge:wrong")).out())
                 .contains("NoAuth");
+    }
+
+    @Test
+    void wiped_zookeeper_gets_the_copies_again() throws Exception {
+        int port = FreePort.next();
+        east.register("t-wiped", "moved", "'port':80");
+        startBridge("--peer zookeeper://127.0.0.1:" + port + " --peer-name wiped -n t-wiped");
+        for (int start = 0; start < 2; start++) {
+            try (TestingServer empty = startZooKeeper(port)) {
+                ZooKeeper client = new ZooKeeper(empty.getConnectString(), 60_000, event -> {});
+                try {
+                    await(() ->
+                            assertThat(client.exists("/services/moved", false)).isNotNull());
+                } finally {
+                    client.close();
+                }
+            }
+        }
     }
 }

@@ -25,7 +25,9 @@ public record Finding(Kind kind, String subject, String detail) {
     }
 
     public static Finding error(String subject, RuntimeException failure) {
-        return new Finding(Kind.ERROR, subject, Objects.requireNonNullElse(failure.getMessage(), failure.toString()));
+        // Further lines are kvctl's hints, which name the options of the cluster even if the peer has failed.
+        String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        return new Finding(Kind.ERROR, subject, message.split("\n  (?=[a-z])", 2)[0]);
     }
 
     public boolean needsPeer() {

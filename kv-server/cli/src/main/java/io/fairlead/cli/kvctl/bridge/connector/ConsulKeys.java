@@ -36,8 +36,8 @@ final class ConsulKeys implements DataStore {
         Map<String, Item> items = new HashMap<>();
         for (String prefix : prefixes) {
             read(prefix, "&recurse", one -> {
-                boolean isLock = one.path("LockIndex").asLong() > 0
-                        || !one.path("Session").asText("").isEmpty()
+                // A released key is data like any other, unless it exists only to be locked.
+                boolean isLock = !one.path("Session").asText("").isEmpty()
                         || LOCK_FLAGS.contains(one.path("Flags").asText());
                 items.put(
                         one.required("Key").asText(),
