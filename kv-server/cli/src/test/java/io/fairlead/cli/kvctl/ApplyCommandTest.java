@@ -311,6 +311,7 @@ class ApplyCommandTest {
         write("one/a.yml", "limit: 0");
         long bad = requestOf(apply);
         run("bob", 0, "config request approve --yes " + bad);
+        run("bob", 0, "config request rebase " + bad);
         assertThat(config(0, apply)).contains("is approved");
 
         write("one/a.yml", "limit: 100");
@@ -373,5 +374,31 @@ class ApplyCommandTest {
         approveAndPublish(requestOf("request create DIR/a.yml --label blue -n team-target"));
         approveAndPublish(requestOf("canary edit a.yml -n team-target --yes"));
         assertThat(config(0, "get a.yml --canary -n team-target")).isEqualTo("canary: 1\nedited: 1\n");
+    }
+
+    @Test
+    void apply_closes_the_requests_of_a_replaced_pipeline_token() throws IOException {
+        publish("a.yml?namespace=rotated", "limit: 100");
+        run("root", 0, "namespace protect rotated");
+        auth.addRole("deploy", "write namespace rotated");
+        for (String name : List.of("ci", "ci2")) {
+            tokens.put(
+                    name,
+                    auth.sendAsRoot(
+                                    "POST",
+                                    "/auth/v1/tokens",
+                                    "{\"name\":\"" + name + "\",\"role\":\"deploy\",\"pipeline\":true}")
+                            .json()
+                            .path("token")
+                            .asText());
+        }
+        write("one/a.yml", "limit: 0");
+        run("ci", 0, "config apply DIR/one -n rotated --yes");
+        write("other/b.yml", "b: 1");
+        assertThat(run("ci2", 0, "config apply DIR/other -n rotated --yes")).doesNotContain("Closed");
+
+        write("one/a.yml", "limit: 100");
+        run("ci2", 0, "config apply DIR/one -n rotated --yes");
+        assertThat(run("root", 0, "config request list -n rotated")).doesNotContain("token:ci");
     }
 }

@@ -46,7 +46,7 @@ public final class ErrorHints {
                     + " or 'kvctl role grant-permission'";
         }
         if (reason.contains("invalid auth token")) {
-            return "an API token may be wrong, expired or revoked; with --user, run the command again";
+            return "an API token may be wrong, expired or revoked; with --user, run the command again; with single sign-on, run 'kvctl login'";
         }
         if (reason.contains("no leader") || reason.contains("request timed out")) {
             return "the cluster may have lost its quorum: run 'kvctl endpoint status --cluster' to see which"

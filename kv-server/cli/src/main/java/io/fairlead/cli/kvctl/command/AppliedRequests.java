@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.file.DocumentDirectory;
 import io.fairlead.server.common.Json;
+import io.fairlead.server.service.access.ApiTokenStore;
 import io.fairlead.server.service.configcenter.DocumentId;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +34,9 @@ record AppliedRequests(
 
     /** Returns the caller's open requests that this run replaces, and warns of others that may contradict it. */
     List<Long> findEarlier(CommandContext context) {
-        List<JsonNode> found = listOpen().stream().filter(this::overlaps).toList();
+        List<JsonNode> found = listOpen().stream()
+                .filter(request -> overlaps(request, hasSameSource(request)))
+                .toList();
         if (found.isEmpty()) {
             return List.of();
         }
@@ -46,7 +49,13 @@ record AppliedRequests(
             // The previous release stored no source.
             boolean isApplied = request.path("source").asText().startsWith(SOURCE_PREFIX)
                     || request.path("comment").asText().equals(DEFAULT_COMMENT);
-            if (isApplied && author.equals(user)) {
+            // A pipeline gets another name when its token is replaced. Two repositories can have the same source, so
+            // the documents must match too.
+            boolean isPredecessor = ApiTokenStore.isRoleToken(author)
+                    && ApiTokenStore.isRoleToken(user)
+                    && hasSameSource(request)
+                    && overlaps(request, false);
+            if ((isApplied && author.equals(user)) || isPredecessor) {
                 own.add(request.path("id").asLong());
             } else {
                 context.terminal()
@@ -72,9 +81,12 @@ record AppliedRequests(
         return all;
     }
 
+    private boolean hasSameSource(JsonNode request) {
+        return request.path("source").asText().equals(SOURCE_PREFIX + source);
+    }
+
     /** The revert of a new file leaves no trace in the directory, so only the source shows that it came from there. */
-    private boolean overlaps(JsonNode request) {
-        boolean hasSameSource = request.path("source").asText().equals(SOURCE_PREFIX + source);
+    private boolean overlaps(JsonNode request, boolean hasSameSource) {
         return request.path("changes")
                 .valueStream()
                 .map(change -> new DocumentId(

@@ -157,7 +157,10 @@ public final class ChangeRequestCommands {
             footer = "  kvctl config request rebase 12")
     void rebase(@Mixin RequestRef reference) {
         ConfigApi api = new ConfigApi(context);
-        printDetails(api, act(api, reference.fetch(api), "rebase", Json.MAPPER.createObjectNode()));
+        JsonNode request = reference.fetch(api);
+        // A rebase is an edit, which would void the approval for nothing.
+        boolean isCurrent = !request.has("closing") && !request.path("stale").asBoolean();
+        printDetails(api, isCurrent ? request : act(api, request, "rebase", Json.MAPPER.createObjectNode()));
     }
 
     @Command(
