@@ -19,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -102,22 +103,55 @@ final class KubeApiServer implements AutoCloseable {
         return parseJson(response.body());
     }
 
-    /** Starts a watch, and returns the list to which its events are appended. */
-    List<JsonNode> startWatch(String path) throws IOException, InterruptedException {
-        HttpResponse<Stream<String>> response =
-                http.send(adminRequestBuilder(path).build(), BodyHandlers.ofLines());
-        assertThat(response.statusCode()).isEqualTo(200);
+    /**
+     * Starts a watch, and returns the list to which its events are appended. As with etcd, a slow election ends a watch
+     * with "no leader". It is then resumed after its last event, as Kubernetes clients do.
+     */
+    List<JsonNode> startWatch(String collection, String version) throws IOException, InterruptedException {
+        Stream<String> first = openWatch(collection, version);
         List<JsonNode> events = new CopyOnWriteArrayList<>();
         Thread reader = new Thread(() -> {
             try {
-                response.body().forEach(line -> events.add(parseJson(line)));
-            } catch (UncheckedIOException ended) {
+                Stream<String> lines = first;
+                while (readUntilNoLeader(lines, events)) {
+                    lines = openWatch(
+                            collection,
+                            events.isEmpty()
+                                    ? version
+                                    : events.get(events.size() - 1)
+                                            .at("/object/metadata/resourceVersion")
+                                            .asText());
+                }
+            } catch (IOException | UncheckedIOException | InterruptedException ended) {
                 // The API server has stopped. If it stopped too early, the test detects the missing events.
             }
         });
         reader.setDaemon(true);
         reader.start();
         return events;
+    }
+
+    private Stream<String> openWatch(String collection, String version) throws IOException, InterruptedException {
+        HttpResponse<Stream<String>> response = http.send(
+                adminRequestBuilder(collection + "?watch=1&resourceVersion=" + version)
+                        .build(),
+                BodyHandlers.ofLines());
+        assertThat(response.statusCode()).isEqualTo(200);
+        return response.body();
+    }
+
+    /** Returns false if the watch has ended for another reason. */
+    private static boolean readUntilNoLeader(Stream<String> lines, List<JsonNode> events) {
+        try (lines) {
+            for (Iterator<String> rest = lines.iterator(); rest.hasNext(); ) {
+                JsonNode event = parseJson(rest.next());
+                if (event.at("/object/message").asText().contains("no leader")) {
+                    return true;
+                }
+                events.add(event);
+            }
+            return false;
+        }
     }
 
     private HttpRequest.Builder adminRequestBuilder(String path) {

@@ -54,7 +54,7 @@ class KubernetesTest {
                     String version = api.getJson(NAMESPACE + kind)
                             .at("/metadata/resourceVersion")
                             .asText();
-                    watches.add(api.startWatch(NAMESPACE + kind + "?watch=1&resourceVersion=" + version));
+                    watches.add(api.startWatch(NAMESPACE + kind, version));
                 }
 
                 int leader = await().atMost(TIMEOUT).until(() -> findLeader(probes, members), found -> found >= 0);
@@ -64,7 +64,12 @@ class KubernetesTest {
                     assertThat(listPagesWhileDeletingLastObject(api, KINDS.get(i)))
                             .isEqualTo(names);
                     List<JsonNode> events = watches.get(i);
-                    await().atMost(TIMEOUT).until(() -> events.size() > names.size());
+                    await().atMost(TIMEOUT)
+                            .untilAsserted(() -> assertThat(events.size())
+                                    .as(
+                                            "events, the last being %s",
+                                            events.isEmpty() ? "none" : events.get(events.size() - 1))
+                                    .isGreaterThan(names.size()));
                     assertThat(events.subList(0, names.size()))
                             .allSatisfy(event ->
                                     assertThat(event.path("type").asText()).isEqualTo("ADDED"))
