@@ -32,8 +32,8 @@ import org.objectweb.asm.commons.GeneratorAdapter;
 import org.objectweb.asm.commons.Method;
 import org.objectweb.asm.tree.AbstractInsnNode;
 import org.objectweb.asm.tree.ClassNode;
+import org.objectweb.asm.tree.InsnList;
 import org.objectweb.asm.tree.InvokeDynamicInsnNode;
-import org.objectweb.asm.tree.MethodInsnNode;
 import org.objectweb.asm.tree.MethodNode;
 
 /**
@@ -47,7 +47,7 @@ import org.objectweb.asm.tree.MethodNode;
 public final class InvokeDynamicRewriter {
     private static final Type OBJECT = Type.getType(Object.class);
     private static final Type OBJECTS = Type.getType(Objects.class);
-    private static final String FACTORY = "create$";
+    private static final String INSTANCE = "INSTANCE";
 
     private InvokeDynamicRewriter() {}
 
@@ -198,8 +198,8 @@ public final class InvokeDynamicRewriter {
                     ClassNode lambda = newClass(owner.name + "$$Fn" + lambdas.size(), owner.version, site);
                     if (tryAddInterfaceMethod(lambda, site)) {
                         lambdas.add(lambda);
-                        method.instructions.set(
-                                site, new MethodInsnNode(Opcodes.INVOKESTATIC, lambda.name, FACTORY, site.desc));
+                        method.instructions.insert(site, instantiate(lambda, site, method.maxLocals));
+                        method.instructions.remove(site);
                     }
                 }
             }
@@ -207,7 +207,32 @@ public final class InvokeDynamicRewriter {
         return lambdas;
     }
 
-    /** Returns a class with a field for each captured value, and a factory with the signature of the call site. */
+    /** The code in place of a call site. A factory would be one more method to interpret and compile for each lambda. */
+    private static InsnList instantiate(ClassNode lambda, InvokeDynamicInsnNode site, int firstFreeLocal) {
+        MethodNode code = new MethodNode();
+        Type[] captured = Type.getArgumentTypes(site.desc);
+        if (captured.length == 0) {
+            code.visitFieldInsn(Opcodes.GETSTATIC, lambda.name, INSTANCE, "L" + lambda.name + ";");
+            return code.instructions;
+        }
+        // The new object has to be below the captured values, which are on the stack already.
+        int local = firstFreeLocal;
+        for (int i = captured.length - 1; i >= 0; i--) {
+            code.visitVarInsn(captured[i].getOpcode(Opcodes.ISTORE), local);
+            local += captured[i].getSize();
+        }
+        code.visitTypeInsn(Opcodes.NEW, lambda.name);
+        code.visitInsn(Opcodes.DUP);
+        for (Type type : captured) {
+            local -= type.getSize();
+            code.visitVarInsn(type.getOpcode(Opcodes.ILOAD), local);
+        }
+        code.visitMethodInsn(
+                Opcodes.INVOKESPECIAL, lambda.name, "<init>", Type.getMethodDescriptor(Type.VOID_TYPE, captured), false);
+        return code.instructions;
+    }
+
+    /** Returns a class with a field for each captured value, or with a shared instance if there are none. */
     private static ClassNode newClass(String name, int version, InvokeDynamicInsnNode site) {
         Type self = Type.getObjectType(name);
         Type[] captured = Type.getArgumentTypes(site.desc);
@@ -216,7 +241,7 @@ public final class InvokeDynamicRewriter {
         lambda.visit(version, ACC_FINAL | ACC_SYNTHETIC, name, null, OBJECT.getInternalName(), interfaces);
 
         Method constructor = new Method("<init>", Type.VOID_TYPE, captured);
-        GeneratorAdapter code = new GeneratorAdapter(ACC_PRIVATE, constructor, null, null, lambda);
+        GeneratorAdapter code = new GeneratorAdapter(0, constructor, null, null, lambda);
         code.loadThis();
         code.invokeConstructor(OBJECT, new Method("<init>", "()V"));
         for (int i = 0; i < captured.length; i++) {
@@ -227,26 +252,16 @@ public final class InvokeDynamicRewriter {
         }
         code.returnValue();
 
-        GeneratorAdapter factory = new GeneratorAdapter(ACC_STATIC, new Method(FACTORY, site.desc), null, null, lambda);
         if (captured.length == 0) {
-            lambda.visitField(ACC_PRIVATE | ACC_STATIC | ACC_FINAL, "INSTANCE", self.getDescriptor(), null, null);
+            lambda.visitField(ACC_STATIC | ACC_FINAL, INSTANCE, self.getDescriptor(), null, null);
             code = new GeneratorAdapter(ACC_STATIC, new Method("<clinit>", "()V"), null, null, lambda);
-            construct(code, self, constructor);
-            code.putStatic(self, "INSTANCE", self);
+            code.newInstance(self);
+            code.dup();
+            code.invokeConstructor(self, constructor);
+            code.putStatic(self, INSTANCE, self);
             code.returnValue();
-            factory.getStatic(self, "INSTANCE", self);
-        } else {
-            construct(factory, self, constructor);
         }
-        factory.returnValue();
         return lambda;
-    }
-
-    private static void construct(GeneratorAdapter code, Type type, Method constructor) {
-        code.newInstance(type);
-        code.dup();
-        code.loadArgs();
-        code.invokeConstructor(type, constructor);
     }
 
     /** Adds the method that passes the captured values and its arguments to the body. */
