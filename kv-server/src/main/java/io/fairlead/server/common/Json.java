@@ -4,8 +4,10 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 
 /** The server's JSON setup. Loading this class costs about 10% of the startup time, so no static initializer should use it. */
@@ -14,6 +16,9 @@ public final class Json {
     public static final ObjectMapper MAPPER = builder()
             .defaultSetterInfo(JsonSetter.Value.forValueNulls(Nulls.SKIP))
             .build();
+
+    /** Reads trees like {@link #MAPPER}, without looking up their type and deserializer each time. */
+    public static final ObjectReader TREES = MAPPER.readerFor(JsonNode.class);
 
     private Json() {}
 

@@ -8,6 +8,7 @@ import io.fairlead.server.common.Json;
 import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 
 /** Parses JSON that a client has sent. A tree can be 50 times as large as its text, so its size is limited first. */
 public final class RequestJson {
@@ -16,7 +17,11 @@ public final class RequestJson {
     /** Returns the tree, which is a missing node for empty input. Throws {@link LimitExceededException} past a limit. */
     public static JsonNode parse(byte[] json) throws IOException {
         check(json);
-        return Json.MAPPER.readTree(json);
+        // For bytes, Jackson detects the encoding and allocates a decoder with 8 KiB of buffers.
+        boolean isShortUtf8Object = json.length > 1 && json.length < 8192 && json[0] == '{' && json[1] != 0;
+        return isShortUtf8Object
+                ? Json.TREES.readTree(new String(json, StandardCharsets.UTF_8))
+                : Json.TREES.readTree(json);
     }
 
     /** Checks only the limits, for a caller that binds the text to a class. Its parser reports syntax errors. */

@@ -312,14 +312,15 @@ public final class WriteAdmission {
 
     /** Documents are refused before they fill the store, because its alarm would also stop registrations. */
     private @Nullable CompletionStage<?> awaitNamespaceSpace(Write write) {
+        boolean putsDocuments = NamespaceGrowth.putsDocument(write.request);
+        if (!putsDocuments && store.limits().quotas().isEmpty()) {
+            return null;
+        }
         Map<String, NamespaceUsage> bound = NamespaceGrowth.atMost(write.request);
         if (bound.isEmpty() || !KvCommand.grows(write.kind, write.request) || store.hasAlarm(AlarmType.NOSPACE)) {
             return null;
         }
-        boolean putsDocuments = bound.values().stream().anyMatch(added -> added.configBytes() > 0);
-        if (!putsDocuments && store.limits().quotas().isEmpty()) {
-            return null;
-        }
+
         // A write without permission must neither delete old versions nor reveal the usage.
         CompletionStage<?> fits = authorizer.allows(write.caller, requiredPermission(write.request))
                 ? namespaces.admit(write, bound)

@@ -202,9 +202,13 @@ final class HttpExchange {
 
     /** Runs {@code next} on the event loop with the result of {@code work}, or responds with its failure. */
     private <T extends @Nullable Object> void step(Supplier<CompletionStage<T>> work, Consumer<T> next) {
-        CompletionStage<T> stage;
+        CompletableFuture<T> stage;
         try {
-            stage = work.get();
+            stage = work.get().toCompletableFuture();
+            if (stage.isDone() && !hasResponse) { // Most steps do not wait.
+                next.accept(stage.join());
+                return;
+            }
         } catch (RuntimeException e) {
             fail(e);
             return;

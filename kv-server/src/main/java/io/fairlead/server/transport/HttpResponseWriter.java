@@ -10,6 +10,8 @@ import io.fairlead.server.common.Failures;
 import io.fairlead.server.limits.RetainedVersions;
 import io.fairlead.server.limits.WorkerPools;
 import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.util.AsciiString;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -40,6 +42,9 @@ final class HttpResponseWriter {
     private static final int ASYNC_COMPRESSION_BYTES = 64 << 10;
     /** What the source of a streamed body and its compressor are assumed to hold between chunks. */
     private static final int SOURCE_BYTES = 384 << 10;
+
+    private static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("x-content-type-options");
+    private static final AsciiString NOSNIFF = AsciiString.cached("nosniff");
 
     private final HttpServerRequest request;
     private final HttpServerResponse response;
@@ -95,8 +100,8 @@ final class HttpResponseWriter {
         response.setStatusCode(webResponse.status());
         webResponse.headers().forEach(response::putHeader);
         if (!webResponse.contentType().isEmpty()) {
-            response.putHeader("content-type", webResponse.contentType())
-                    .putHeader("x-content-type-options", "nosniff");
+            response.putHeader(HttpHeaderNames.CONTENT_TYPE, webResponse.contentType())
+                    .putHeader(CONTENT_TYPE_OPTIONS, NOSNIFF);
         }
     }
 

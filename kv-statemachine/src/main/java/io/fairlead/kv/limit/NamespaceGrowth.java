@@ -51,8 +51,17 @@ public final class NamespaceGrowth {
 
     /** Returns whether a write may put the record of an instance. */
     public static boolean putsInstance(MessageLite write) {
+        return puts(write, DefaultLimit.INSTANCES);
+    }
+
+    /** Returns whether a write may put a document, or one of its versions, canary releases or change requests. */
+    public static boolean putsDocument(MessageLite write) {
+        return puts(write, DefaultLimit.CONFIG_RECORDS);
+    }
+
+    private static boolean puts(MessageLite write, DefaultLimit records) {
         boolean[] found = {false};
-        visit(write, null, (key, size) -> found[0] |= size > 0 && NamespaceUsage.isInstance(key.toByteArray()));
+        visit(write, null, (key, size) -> found[0] |= size > 0 && NamespaceUsage.isAmong(records, key.toByteArray()));
         return found[0];
     }
 

@@ -53,10 +53,10 @@ public record NamespaceUsage(long instances, long documents, long registryBytes,
                 NamespaceUsage::plus);
     }
 
-    /** Returns whether {@link #count} takes a key for that of an instance. */
-    static boolean isInstance(byte[] key) {
-        KeyRange instances = DefaultLimit.INSTANCES.builtIn().range();
-        return instances.contains(key) && endOfNamespace(key, instances.from().length) >= 0;
+    /** Returns whether {@link #count} takes a key for one of these records. */
+    static boolean isAmong(DefaultLimit records, byte[] key) {
+        KeyRange range = records.builtIn().range();
+        return range.contains(key) && endOfNamespace(key, range.from().length) >= 0;
     }
 
     /** Returns where the namespace at {@code start} ends; negative if the key has none. */

@@ -145,16 +145,14 @@ record CatalogChanges(RegistryEdit edit, RegistryScope registryScope, List<Node>
      * @param keepsChecks whether the previous checks stay, apart from those with the ID of a new one
      */
     InstanceKey putService(NodeScope scope, ServiceDefinition service, List<Check> checks, boolean keepsChecks) {
-        List<Instance> replaced = scope.withServiceId(catalog(), service.id())
-                .sorted(NodeScope.precedence(edit.rights()))
-                .map(RegisteredInstance::instance)
-                .filter(old -> isReplaced(old, scope, service))
-                .toList();
         InstanceKey plain = registryScope.instance(service.name(), service.id());
-        Instance same = replaced.stream()
-                .filter(old -> old.key().service().equals(plain.service()))
-                .findFirst()
-                .orElse(null);
+        List<Instance> replaced = replacedBy(service, scope);
+        Instance same = null;
+        for (Instance old : replaced) {
+            if (same == null && old.key().service().equals(plain.service())) {
+                same = old;
+            }
+        }
         InstanceKey key = same != null ? same.key() : freeKey(plain, scope);
         Instance previous = same != null || replaced.isEmpty() ? same : replaced.get(0);
 
@@ -190,12 +188,27 @@ record CatalogChanges(RegistryEdit edit, RegistryScope registryScope, List<Node>
                 .overrides(previous == null ? Overrides.NONE : previous.overridesOrNone())
                 .checks(List.copyOf(allChecks.values()))
                 .build();
-        replaced.stream()
-                .filter(old -> !old.key().equals(key))
-                .forEach(old -> edit.remove(old.key(), "its ID was registered for the service " + service.name()));
-        checks.forEach(check -> releaseCheckId(scope, check.id(), key));
+        for (Instance old : replaced) {
+            if (!old.key().equals(key)) {
+                edit.remove(old.key(), "its ID was registered for the service " + service.name());
+            }
+        }
+        for (Check check : checks) {
+            releaseCheckId(scope, check.id(), key);
+        }
         edit.register(instance);
         return key;
+    }
+
+    private List<Instance> replacedBy(ServiceDefinition service, NodeScope scope) {
+        if (!scope.mayHaveServiceId(catalog(), service.id())) {
+            return List.of();
+        }
+        return scope.withServiceId(catalog(), service.id())
+                .sorted(NodeScope.precedence(edit.rights()))
+                .map(RegisteredInstance::instance)
+                .filter(old -> isReplaced(old, scope, service))
+                .toList();
     }
 
     private static NodeLink link(

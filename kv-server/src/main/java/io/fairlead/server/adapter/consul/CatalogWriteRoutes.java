@@ -37,17 +37,15 @@ record CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, Con
     private CompletionStage<WebResponse> register(WebRequest request, JsonBody body) {
         UnsupportedInput.checkOthers(body, REGISTRATION_FIELDS);
         JsonBody described = body.get("Service");
-        ServiceDefinition service = UnsupportedInput.isEmpty(described)
-                ? null
-                : ServiceDefinition.ofCatalog(described.without("Check", "Checks"));
+        ServiceDefinition service =
+                UnsupportedInput.isEmpty(described) ? null : ServiceDefinition.ofCatalogWithChecks(described);
         // Consul has no checks inside the service, but earlier releases ran them like an agent's.
         List<Check> ownChecks = service == null ? List.of() : service.checks(described, "");
         NodeDefinition node =
                 service == null ? NodeDefinition.parse(body, "NodeMeta") : NodeDefinition.parseFor(service, body);
         boolean skipsNode = skipsNode(body, node, service);
-        List<JsonBody> definitions = new ArrayList<>(body.get("Checks").elements());
-        definitions.add(body.get("Check"));
-        definitions.removeIf(UnsupportedInput::isEmpty);
+        List<JsonBody> definitions =
+                UnsupportedInput.nonEmpty(body.get("Checks").elements(), List.of(body.get("Check")));
         ConsulResponses.check(ConsulLimits.OPERATIONS, definitions.size());
         for (JsonBody check : definitions) {
             String named = check.get("Node").textOr(node.name());
@@ -55,8 +53,10 @@ record CatalogWriteRoutes(CatalogWriter writer, SessionInvalidator sessions, Con
                 throw new WebException(500, "check node \"" + named + "\" does not match node \"" + node.name() + "\"");
             }
         }
-        List<CatalogCheck> checks =
-                definitions.stream().map(CatalogCheck::parse).toList();
+        List<CatalogCheck> checks = new ArrayList<>();
+        for (JsonBody check : definitions) {
+            checks.add(CatalogCheck.parse(check));
+        }
         Length length = node.id().isEmpty() && checks.size() <= 2 ? Length.SHORT : Length.LONG;
         return writer.write(request.caller(), namespaces.of(request, body), node.name(), length, changes -> {
                     NodeScope scope = place(

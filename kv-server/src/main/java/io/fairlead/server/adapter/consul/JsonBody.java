@@ -137,10 +137,10 @@ record JsonBody(JsonNode json, Warnings warnings) {
 
     Map<String, String> asStringMap() {
         Map<String, String> texts = new LinkedHashMap<>();
-        asObject()
-                .properties()
-                .forEach(field ->
-                        texts.put(field.getKey(), child(field.getValue()).text()));
+        for (Map.Entry<String, JsonNode> field :
+                require(json.isObject(), "an object").properties()) {
+            texts.put(field.getKey(), child(field.getValue()).text());
+        }
         return texts;
     }
 
@@ -162,18 +162,9 @@ record JsonBody(JsonNode json, Warnings warnings) {
     }
 
     private JsonNode require(boolean hasType, String type) {
-        if (!hasType && !(json.isEmpty() && EMPTY_VALUES.contains(json.asText("")))) {
+        if (!hasType && !json.isMissingNode() && !(json.isEmpty() && EMPTY_VALUES.contains(json.asText("")))) {
             throw new WebException(400, "Request decode failed: '" + json + "' is not " + type);
         }
         return json;
-    }
-
-    /** A copy of the object without these fields. */
-    JsonBody without(String... names) {
-        ObjectNode copy = Json.MAPPER.createObjectNode().setAll(asObject());
-        for (String name : names) {
-            copy.properties().removeIf(field -> isSameName(field.getKey(), name));
-        }
-        return child(copy);
     }
 }

@@ -27,8 +27,12 @@ record NodeDefinition(
                                     ? "uuid is improperly formatted"
                                     : "uuid string is wrong length"));
         }
+        return of(nameIn(body), id, body, metadataField);
+    }
+
+    private static NodeDefinition of(String name, String id, JsonBody body, String metadataField) {
         return new NodeDefinition(
-                nameIn(body),
+                name,
                 id,
                 body.get("Address").text(),
                 body.get("TaggedAddresses").asStringMap(),
@@ -37,22 +41,24 @@ record NodeDefinition(
 
     /** Parses the node of a service. It needs no valid ID, and is named after its address if it has no name. */
     static NodeDefinition parseFor(ServiceDefinition service, JsonBody body) {
-        JsonBody node = body.without("ID", "Node");
-        String id = body.get("ID").text();
-        if (id.isEmpty() || UUID.matcher(id.toLowerCase(Locale.ROOT)).matches()) {
-            node.asObject().put("ID", id);
-        } else {
+        String id = body.get("ID").text().toLowerCase(Locale.ROOT);
+        if (!id.isEmpty() && !UUID.matcher(id).matches()) {
+            id = "";
             body.warnings().add("the field 'ID' of the node is not a UUID, and was ignored");
         }
-        if (body.get("Node").text().isEmpty()) {
+        String name = body.get("Node").text();
+        if (name.isEmpty()) {
+            name = body.get("Address").textOr(service.address());
             body.warnings().add("the field 'Node' is missing, so the node is named after its address");
         }
-        node.asObject().put("Node", body.get("Node").textOr(body.get("Address").textOr(service.address())));
-        return parse(node, "NodeMeta");
+        return of(requireName(name), id, body, "NodeMeta");
     }
 
     static String nameIn(JsonBody body) {
-        String name = body.get("Node").text();
+        return requireName(body.get("Node").text());
+    }
+
+    private static String requireName(String name) {
         if (name.isBlank()) {
             throw new WebException(500, "Must provide node");
         }

@@ -62,10 +62,14 @@ record NodeScope(Node node, String address, boolean isAgent, boolean linksInstan
     }
 
     Stream<RegisteredInstance> withServiceId(Catalog catalog, String id) {
-        boolean mayExist = catalog.mayHaveServiceId(node.name(), id)
+        return search(host -> catalog.withServiceId(host, id));
+    }
+
+    /** False if {@link #withServiceId} is certain to be empty, as it is for a new service. This is much cheaper. */
+    boolean mayHaveServiceId(Catalog catalog, String id) {
+        return catalog.mayHaveServiceId(node.name(), id)
                 || catalog.mayHaveServiceId(CatalogTerms.ANY_HOST, id)
                 || (isAgent && catalog.mayHaveServiceId(address, id));
-        return mayExist ? search(host -> catalog.withServiceId(host, id)) : Stream.empty();
     }
 
     /** The instances that answer to a check ID, and the node's record if it does. */

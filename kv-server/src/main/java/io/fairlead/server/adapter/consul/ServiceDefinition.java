@@ -33,6 +33,8 @@ record ServiceDefinition(
     private static final Set<String> AGENT_FIELDS = UnsupportedInput.normalized(FIELDS + "Check Checks Token");
     private static final Set<String> CATALOG_FIELDS =
             UnsupportedInput.normalized(FIELDS + "Kind Proxy Connect Datacenter ContentHash CreateIndex ModifyIndex");
+    private static final Set<String> CATALOG_FIELDS_WITH_CHECKS =
+            UnsupportedInput.normalized(String.join(" ", CATALOG_FIELDS) + " Check Checks");
     private static final Set<String> WEIGHT_FIELDS = UnsupportedInput.normalized("Passing Warning");
     private static final Set<String> ADDRESS_FIELDS = UnsupportedInput.normalized("Address Port");
 
@@ -49,9 +51,18 @@ record ServiceDefinition(
         return parse(body, name, new HashMap<>());
     }
 
+    /** Like {@link #ofCatalog(JsonBody)}, for a caller that reads the service's {@link #checks} too. */
+    static ServiceDefinition ofCatalogWithChecks(JsonBody body) {
+        return ofCatalog(body, CATALOG_FIELDS_WITH_CHECKS);
+    }
+
     /** Parses the service of a catalog request. Consul reports these errors with status 500. */
     static ServiceDefinition ofCatalog(JsonBody body) {
-        UnsupportedInput.checkOthers(body, CATALOG_FIELDS);
+        return ofCatalog(body, CATALOG_FIELDS);
+    }
+
+    private static ServiceDefinition ofCatalog(JsonBody body, Set<String> fields) {
+        UnsupportedInput.checkOthers(body, fields);
         String name = body.get("Service").textOr(body.get("Name").text());
         if (name.isEmpty()) {
             throw new WebException(500, "Must provide service name with ID");
@@ -121,9 +132,8 @@ record ServiceDefinition(
      * @param localHost the address that a loopback host in a target stands for
      */
     List<Check> checks(JsonBody body, String localHost) {
-        List<JsonBody> definitions = new ArrayList<>(List.of(body.get("Check")));
-        definitions.addAll(body.get("Checks").elements());
-        definitions.removeIf(UnsupportedInput::isEmpty);
+        List<JsonBody> definitions = UnsupportedInput.nonEmpty(
+                List.of(body.get("Check")), body.get("Checks").elements());
         List<Check> checks = new ArrayList<>();
         for (int i = 0; i < definitions.size(); i++) {
             String defaultId = "service:" + id + (definitions.size() == 1 ? "" : ":" + (i + 1));

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.common.Spelling;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -121,6 +123,19 @@ final class UnsupportedInput {
     /** Whether a value is missing or has only zero values. */
     static boolean isEmpty(JsonBody body) {
         return isUnset("", body.json());
+    }
+
+    /** The values of both lists, without those that are {@linkplain #isEmpty empty}. */
+    static List<JsonBody> nonEmpty(List<JsonBody> first, List<JsonBody> second) {
+        List<JsonBody> values = new ArrayList<>();
+        for (List<JsonBody> part : List.of(first, second)) {
+            for (JsonBody value : part) {
+                if (!isEmpty(value)) {
+                    values.add(value);
+                }
+            }
+        }
+        return values;
     }
 
     private static boolean isUnset(String name, String value) {

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -38,7 +38,7 @@ public final class NodeFollower {
     private final Replica replica;
     private final Registry registry;
     private final LeaderJobs.Job job;
-    private final Set<String> changedNodes = new ConcurrentSkipListSet<>();
+    private final Set<String> changedNodes = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean needsScan = new AtomicBoolean();
 
     /** Starts to follow the nodes. */

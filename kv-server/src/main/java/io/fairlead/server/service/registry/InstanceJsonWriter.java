@@ -9,6 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The writing half of {@link InstanceJson}. Earlier releases read the computed fields, so those are written too. */
 record InstanceJsonWriter(JsonGenerator out) {
+    /** Nearly every record has it, and converting a double from or to text is slow. */
+    static final String DEFAULT_WEIGHT = "1.0";
+
     void write(Instance instance) throws IOException {
         out.writeStartObject();
         optional("namespace", instance.namespace());
@@ -21,7 +24,8 @@ record InstanceJsonWriter(JsonGenerator out) {
         optional("status", instance.status());
         optional("override", instance.override());
         out.writeBooleanField("healthy", instance.healthy());
-        out.writeNumberField("weight", instance.weight());
+        out.writeFieldName("weight");
+        out.writeNumber(instance.weight() == 1 ? DEFAULT_WEIGHT : Double.toString(instance.weight()));
         optional("zone", instance.zone());
         optional("metadata", instance.metadata());
         out.writeNumberField("ttlSeconds", instance.ttlSeconds());

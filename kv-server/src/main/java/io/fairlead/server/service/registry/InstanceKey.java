@@ -31,6 +31,8 @@ public record InstanceKey(String namespace, String group, String service, String
      */
     static final String KEY_PREFIX = SystemKeys.INSTANCES;
 
+    private static final KeyRange ALL = range(KEY_PREFIX);
+
     /** The namespace and the group of the records of nodes. */
     private static final String NODES = "@nodes";
 
@@ -170,7 +172,7 @@ public record InstanceKey(String namespace, String group, String service, String
 
     /** All keys of instances. */
     public static KeyRange all() {
-        return range(KEY_PREFIX);
+        return ALL;
     }
 
     /** All keys of instances of a namespace. */

@@ -1,6 +1,5 @@
 package io.fairlead.server.service.registry;
 
-import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,7 +14,8 @@ final class Interner<T> {
 
     private static final int SLOT_BITS = 12;
 
-    private final AtomicReferenceArray<@Nullable T> slots = new AtomicReferenceArray<>(1 << SLOT_BITS);
+    @SuppressWarnings("unchecked") // The array does not leave this class.
+    private final @Nullable T[] slots = (T[]) new Object[1 << SLOT_BITS];
 
     /** An equal value that was seen before, or the value itself. */
     T share(T value, int hash, int characters) {
@@ -24,16 +24,16 @@ final class Interner<T> {
         }
         int slot = (hash * 0x9E37_79B9) >>> (Integer.SIZE - SLOT_BITS);
         // Each value has two slots, because two frequent ones would otherwise keep replacing each other.
-        T first = slots.getPlain(slot);
-        T second = slots.getPlain(slot ^ 1);
+        T first = slots[slot];
+        T second = slots[slot ^ 1];
         if (first != null && first.equals(value)) {
             return first;
         }
         if (second != null && second.equals(value)) {
             return second;
         }
-        slots.setRelease(slot ^ 1, first == null ? second : first);
-        slots.setRelease(slot, value);
+        slots[slot ^ 1] = first == null ? second : first;
+        slots[slot] = value;
         return value;
     }
 }

@@ -97,6 +97,9 @@ final class JsonCursor {
     }
 
     double doubleValue() throws IOException {
+        if (parser.getText().equals(InstanceJsonWriter.DEFAULT_WEIGHT)) {
+            return 1;
+        }
         return parser.currentToken().isNumeric() ? parser.getDoubleValue() : convert(double.class, "a number");
     }
 

@@ -1,7 +1,6 @@
 package io.fairlead.server.service.registry;
 
 import java.util.Comparator;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +31,11 @@ public final class NodeRecords {
         return Node.folded(text).hashCode();
     }
 
-    private static IntStream addressAndIdRanks(RegisteredInstance record) {
+    private static int[] addressAndIdRanks(RegisteredInstance record) {
         Node node = Node.of(record);
-        return IntStream.of(rankOf(node.address()), rankOf(node.id())).distinct();
+        int address = rankOf(node.address());
+        int id = rankOf(node.id());
+        return address == id ? new int[] {id} : new int[] {address, id};
     }
 
     /** The record of a node; null if it has none. */
@@ -93,11 +94,15 @@ public final class NodeRecords {
         RegisteredInstance old = find(name);
         if (old != null) {
             names.remove(rankOf(name), old);
-            addressAndIdRanks(old).forEach(rank -> others.remove(rank, old));
+            for (int rank : addressAndIdRanks(old)) {
+                others.remove(rank, old);
+            }
         }
         if (record != null) {
             names.add(rankOf(name), record);
-            addressAndIdRanks(record).forEach(rank -> others.add(rank, record));
+            for (int rank : addressAndIdRanks(record)) {
+                others.add(rank, record);
+            }
         }
         return new NodeRecords(names.build(), others.build());
     }

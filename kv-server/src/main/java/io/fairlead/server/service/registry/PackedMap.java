@@ -1,16 +1,15 @@
 package io.fairlead.server.service.registry;
 
+import io.fairlead.raft.message.Entry;
 import io.fairlead.server.limits.IndexAllowance;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -84,15 +83,16 @@ final class PackedMap extends AbstractMap<String, String> {
         if (entries.isEmpty()) {
             return EMPTY;
         }
-        SortedMap<String, String> sorted = new TreeMap<>();
-        entries.forEach((name, value) -> {
-            @Nullable String text = value; // which JSON may leave out
-            if (text != null) {
-                sorted.put(name, text);
+        String[] names = entries.keySet().toArray(new String[0]);
+        Arrays.sort(names);
+        List<String> parts = new ArrayList<>(2 * names.length);
+        for (String name : names) {
+            String value = entries.get(name);
+            if (value != null) {
+                parts.add(name);
+                parts.add(value);
             }
-        });
-        List<String> parts = new ArrayList<>(2 * sorted.size());
-        sorted.forEach((name, value) -> Collections.addAll(parts, name, value));
+        }
         return ofSorted(parts);
     }
 

@@ -44,16 +44,16 @@ final class RecentRegistrations {
         Registration known = atAddressOf(instance);
         if (known == null || !known.key().equals(instance.key())) {
             long ageMillis = Math.max(0, wallMillis - instance.registeredMillis());
-            onWritten(instance.key(), null, instance, nanos - TimeUnit.MILLISECONDS.toNanos(ageMillis));
+            onWritten(null, instance, nanos - TimeUnit.MILLISECONDS.toNanos(ageMillis));
         }
     }
 
     /** Notes a write of an instance, if it is new or has a new address. */
-    void onWritten(InstanceKey key, @Nullable Instance before, Instance after, long nanos) {
+    void onWritten(@Nullable Instance before, Instance after, long nanos) {
         Address address = Address.of(after);
         if (before == null || !Address.of(before).equals(address)) {
             byAddress.remove(address);
-            byAddress.put(address, new Registration(key, nanos));
+            byAddress.put(address, new Registration(after.key(), nanos));
             if (byAddress.size() > MAX_ADDRESSES) {
                 byAddress.remove(byAddress.keySet().iterator().next());
             }

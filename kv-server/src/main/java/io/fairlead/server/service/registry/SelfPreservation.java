@@ -195,7 +195,7 @@ public final class SelfPreservation implements LeaseExpiryPolicy {
             restartDetector.onRegistered(after.instance(), clock.nanoTime());
         }
         if (after != null && !key.isNode()) {
-            registrations.onWritten(key, before == null ? null : before.instance(), after.instance(), clock.nanoTime());
+            registrations.onWritten(before == null ? null : before.instance(), after.instance(), clock.nanoTime());
         }
         if (hasSilentState(after)) {
             marked.add(key);

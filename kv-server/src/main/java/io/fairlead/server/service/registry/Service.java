@@ -1,10 +1,8 @@
 package io.fairlead.server.service.registry;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.stream.Stream;
@@ -36,8 +34,12 @@ public final class Service {
     private record NodeChange(long nodesRevision, long revision) {}
 
     Service(ServiceKey key, Collection<RegisteredInstance> sortedById) {
+        this(key, sortedById.toArray(new RegisteredInstance[0]));
+    }
+
+    private Service(ServiceKey key, RegisteredInstance[] instances) {
         this.key = key;
-        this.instances = sortedById.toArray(RegisteredInstance[]::new);
+        this.instances = instances;
     }
 
     /** The key that identifies this service. */
@@ -139,18 +141,20 @@ public final class Service {
 
     /** The service after some changes, in which null removes an instance. */
     Service with(SortedMap<String, @Nullable RegisteredInstance> changes) {
-        List<RegisteredInstance> before = Arrays.asList(instances);
-        List<RegisteredInstance> after = new ArrayList<>(instances.length + changes.size());
+        RegisteredInstance[] after = new RegisteredInstance[instances.length + changes.size()];
+        int size = 0;
         int copied = 0;
         for (Map.Entry<String, @Nullable RegisteredInstance> change : changes.entrySet()) {
             int index = indexOf(change.getKey());
-            after.addAll(before.subList(copied, index < 0 ? -index - 1 : index));
-            copied = index < 0 ? -index - 1 : index + 1;
+            int unchanged = (index < 0 ? -index - 1 : index) - copied;
+            System.arraycopy(instances, copied, after, size, unchanged);
+            size += unchanged;
+            copied += index < 0 ? unchanged : unchanged + 1;
             if (change.getValue() != null) {
-                after.add(change.getValue());
+                after[size++] = change.getValue();
             }
         }
-        after.addAll(before.subList(copied, instances.length));
-        return new Service(key, after);
+        System.arraycopy(instances, copied, after, size, instances.length - copied);
+        return new Service(key, Arrays.copyOf(after, size + instances.length - copied));
     }
 }
