@@ -68,8 +68,10 @@ final class FaultScheduler {
     private void injectAndHealOnce(List<Map.Entry<String, Nemesis>> candidates) throws Exception {
         List<ActiveFault> active = new ArrayList<>();
         int faultCount = candidates.size() > 1 && random.nextInt(DOUBLE_FAULT_ODDS) == 0 ? 2 : 1;
-        for (int i = 0; i < faultCount; i++) {
+        for (int i = 0; i < faultCount && !candidates.isEmpty(); i++) {
             Map.Entry<String, Nemesis> chosen = candidates.remove(random.nextInt(candidates.size()));
+            candidates.removeIf(
+                    other -> other.getValue().runsAlone() || chosen.getValue().runsAlone());
             if (chosen.getValue().disturbsClients()) {
                 load.enter(Phase.FAULT);
             }

@@ -130,6 +130,11 @@ public final class Member {
         program = other;
     }
 
+    /** Returns whether the member runs this program from its next start. */
+    public synchronized boolean runs(Program other) {
+        return program.equals(other);
+    }
+
     /** Adds environment variables for the member's next starts. */
     public synchronized void addEnvironment(Map<String, String> variables) {
         environment.putAll(variables);

@@ -21,6 +21,11 @@ public interface Nemesis {
         return false;
     }
 
+    /** Returns whether no other fault may be active at the same time. */
+    default boolean runsAlone() {
+        return false;
+    }
+
     /**
      * Injects the fault.
      *

@@ -58,6 +58,10 @@ public enum Nemeses {
     FAILING_SYNC(() -> new SyscallNemesis("fails a sync", "fsync,fdatasync:error=EIO:when=1", true)),
     /** Shifts the clocks of members, or changes their speed. */
     CLOCK(ClockNemesis::new),
+    /** A member restarts with an empty disk and its original options. */
+    EMPTY_DISK(() -> new OutdatedDiskNemesis(false)),
+    /** A member restarts from an earlier snapshot of its disk. */
+    DISK_SNAPSHOT(() -> new OutdatedDiskNemesis(true)),
     /** Stops a connected application with SIGTERM, so that it closes its store. */
     CLIENT_CLOSE(() -> new ClientProcessNemesis("closes", Member::stop)),
     /** Kills a connected application with SIGKILL. */
