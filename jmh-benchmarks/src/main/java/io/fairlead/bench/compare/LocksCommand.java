@@ -54,15 +54,21 @@ public final class LocksCommand implements Callable<Integer> {
             description = "Duration of each of the three measurements (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(
+            names = "--rounds",
+            defaultValue = "1",
+            description = "JVMs for each case, whose results are averaged (default: ${DEFAULT-VALUE}).")
+    private int rounds;
+
     private final List<Map<String, Object>> rows = new ArrayList<>();
     private final StringBuilder table =
             new StringBuilder("\ncase         product    locks/s  CPU us/lock   clients   servers\n");
 
     @Override
     public Integer call() throws IOException, InterruptedException, RunnerException {
-        if (clients < 1 || threads < clients || warmupSeconds < 1 || seconds < 1) {
+        if (clients < 1 || threads < clients || warmupSeconds < 1 || seconds < 1 || rounds < 1) {
             throw new IllegalArgumentException(
-                    "--clients, --warmup and --seconds must be at least 1, and --threads at least --clients");
+                    "--clients, --warmup, --seconds and --rounds must be at least 1, and --threads at least --clients");
         }
         List<Product> products = List.of(
                 EtcdCompatibleProduct.forFairlead(group.distributionDirectory().toAbsolutePath(), List.of()),
@@ -105,7 +111,7 @@ public final class LocksCommand implements Callable<Integer> {
                         .param("endpoints", endpoints)
                         .param("clients", Integer.toString(clients))
                         .threads(threads)
-                        .forks(1)
+                        .forks(rounds)
                         .jvmArgsAppend(CpuProfiler.JVM_OPTION, "-Djmh.shutdownTimeout=0")
                         .warmupIterations(1)
                         .warmupTime(TimeValue.seconds(warmupSeconds))

@@ -48,11 +48,20 @@ public final class StoresCommand implements Callable<Integer> {
             description = "Duration of each of the three measurements (default: ${DEFAULT-VALUE}).")
     private int seconds;
 
+    @Option(
+            names = "--rounds",
+            defaultValue = "1",
+            description = "JVMs for each case, whose results are averaged (default: ${DEFAULT-VALUE}).")
+    private int rounds;
+
     @Option(names = "--out", paramLabel = "FILE", description = "File for all results, in JSON.")
     private @Nullable Path out;
 
     @Override
     public Integer call() throws IOException, RunnerException {
+        if (rounds < 1) {
+            throw new IllegalArgumentException("--rounds must be at least 1");
+        }
         String own = System.getProperty(CLASS_PATH);
         String peers = products.equals(List.of(StoreProduct.FAIRLEAD)) ? own : peerClassPath(own);
         List<Map<String, Object>> rows = new ArrayList<>();
@@ -102,7 +111,7 @@ public final class StoresCommand implements Callable<Integer> {
                         .include(StoreOperations.class.getName() + "." + operation + "$")
                         .param("product", product.name())
                         .threads(threads)
-                        .forks(1)
+                        .forks(rounds)
                         .jvmArgs(
                                 "-Xms1g",
                                 "-Xmx1g",
