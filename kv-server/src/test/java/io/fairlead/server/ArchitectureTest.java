@@ -20,7 +20,9 @@ import com.tngtech.archunit.library.dependencies.SliceAssignment;
 import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import io.fairlead.server.transport.VertxInternals;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Enforces the layering that docs/architecture.md describes. */
 @AnalyzeClasses(packages = "io.fairlead.server", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -51,6 +53,12 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule layer_uses_only_the_layers_below_it = classes()
             .should(new ArchCondition<>("belong to a layer and use no higher one") {
+                private final Map<JavaClass, Integer> layers = new HashMap<>();
+
+                private int layerOf(JavaClass type) {
+                    return layers.computeIfAbsent(type, ArchitectureTest::findLayer);
+                }
+
                 @Override
                 public void check(JavaClass type, ConditionEvents events) {
                     int layer = layerOf(type);
@@ -100,7 +108,7 @@ class ArchitectureTest {
                 Arrays.stream(packages).map(name -> ROOT + "." + name + "..").toArray(String[]::new));
     }
 
-    private static int layerOf(JavaClass type) {
+    private static int findLayer(JavaClass type) {
         int layer = 0;
         while (layer < LAYERS.size() && !LAYERS.get(layer).test(type)) {
             layer++;

@@ -86,6 +86,9 @@ public final class ProductionSources {
 
     private static void findMatchesInMethodBody(
             Path file, String text, String method, Pattern pattern, List<SourceRange> matches) {
+        if (!text.contains(method)) {
+            return; // Most files end here, and the regular expression is far slower.
+        }
         Matcher name = Pattern.compile("\\b" + method + "\\s*\\(").matcher(text);
         while (name.find()) {
             int afterParameters = findClosingBracket(text, name.end() - 1, '(', ')') + 1;

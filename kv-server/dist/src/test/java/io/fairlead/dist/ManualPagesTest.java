@@ -145,7 +145,8 @@ class ManualPagesTest {
         }
         for (Path page : listMarkdownPages()) {
             for (String snippet : extractCodeBlocks(page, "java")) {
-                assertThat(sources.stream().anyMatch(source -> source.contains(removeWhitespace(snippet))))
+                String excerpt = removeWhitespace(snippet);
+                assertThat(sources.stream().anyMatch(source -> source.contains(excerpt)))
                         .as("%s: a source file must contain%n%s", page, snippet)
                         .isTrue();
             }

@@ -230,12 +230,13 @@ class KvctlTest {
 
     @Test
     void has_every_command_and_option_of_etcdctl_and_etcdutl() throws IOException {
+        CommandLine root = Kvctl.fullCommandLine();
         List<String> missing = new ArrayList<>();
         try (InputStream in = Objects.requireNonNull(KvctlTest.class.getResourceAsStream("/kvctl/etcd-words.txt"))) {
             for (String line : new String(in.readAllBytes(), StandardCharsets.UTF_8)
                     .lines()
                     .toList()) {
-                CommandLine command = Kvctl.fullCommandLine();
+                CommandLine command = root;
                 for (String word : line.split(" ", -1)) {
                     if (word.startsWith("--")) {
                         if (!command.getCommandSpec().optionsMap().containsKey(word)) {
@@ -298,6 +299,7 @@ class KvctlTest {
             String parent = line.substring(0, line.indexOf(':'));
             List<String> names = List.of(line.substring(parent.length() + 2).split(" ", -1));
             for (String name : names) {
+                String expected = helpOf(parent + " " + name);
                 for (int length = 1; length < name.length(); length++) {
                     String typed = name.substring(0, length);
                     if (!typed.endsWith("-")
@@ -305,17 +307,16 @@ class KvctlTest {
                                             .filter(other -> other.startsWith(typed))
                                             .count()
                                     == 1) {
-                        String command = parent + " " + typed + " --help";
-                        assertThat(runKvctl(command.substring("kvctl ".length()).split(" ", -1))
-                                        .out())
-                                .as(command)
-                                .isEqualTo(runKvctl((parent + " " + name + " --help")
-                                                .substring("kvctl ".length())
-                                                .split(" ", -1))
-                                        .out());
+                        String command = parent + " " + typed;
+                        assertThat(helpOf(command)).as(command).isEqualTo(expected);
                     }
                 }
             }
         }
+    }
+
+    private String helpOf(String command) {
+        String[] arguments = (command.substring("kvctl ".length()) + " --help").split(" ", -1);
+        return runKvctl(arguments).out();
     }
 }
