@@ -8,9 +8,7 @@ import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.fairlead.server.embedded.process.FreePort;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,16 +36,10 @@ final class CounterNodes implements AutoCloseable {
     record RunningNode(RaftNode node, List<RaftGroup<Long>> groups) {}
 
     /** Chooses ports for members 1 to {@code count}, without starting the members. */
-    CounterNodes(Path directory, int count) throws IOException {
+    CounterNodes(Path directory, int count) {
         this.directory = directory;
-        List<ServerSocket> reserved = new ArrayList<>();
         for (long id = 1; id <= count; id++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            reserved.add(socket);
-            members.add(Member.of(id, "127.0.0.1:" + socket.getLocalPort()));
-        }
-        for (ServerSocket socket : reserved) {
-            socket.close();
+            members.add(Member.of(id, "127.0.0.1:" + FreePort.next()));
         }
     }
 

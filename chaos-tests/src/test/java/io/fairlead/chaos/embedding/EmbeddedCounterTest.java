@@ -14,12 +14,11 @@ import io.fairlead.raft.netty.NettyTransportConfig;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
 import io.fairlead.raft.storage.NioDisk;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -92,18 +92,8 @@ class EmbeddedCounterTest {
         }
     }
 
-    private static int[] freePorts() throws IOException {
-        int[] ports = new int[MEMBERS];
-        List<ServerSocket> reserved = new ArrayList<>();
-        for (int i = 0; i < MEMBERS; i++) {
-            ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            reserved.add(socket);
-            ports[i] = socket.getLocalPort();
-        }
-        for (ServerSocket socket : reserved) {
-            socket.close();
-        }
-        return ports;
+    private static int[] freePorts() {
+        return IntStream.generate(FreePort::next).limit(MEMBERS).toArray();
     }
 
     @AfterEach

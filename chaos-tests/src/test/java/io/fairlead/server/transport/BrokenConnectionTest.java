@@ -7,6 +7,7 @@ import io.fairlead.chaos.input.InputMutator;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.PutResponse;
 import io.fairlead.server.ServerConfig.HostPortUrl;
+import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.rpc.Rpcs;
 import io.netty.buffer.ByteBuf;
@@ -19,7 +20,6 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
 import java.time.Duration;
@@ -51,9 +51,7 @@ class BrokenConnectionTest {
                 PutRequest.getDefaultInstance(),
                 PutResponse.getDefaultInstance(),
                 (caller, request, reply) -> reply.send(request.getKey().toByteArray()));
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePort.next();
         server = TransportServer.open(
                 List.of(new HostPortUrl("127.0.0.1", port)),
                 new GrpcDispatcher(

@@ -87,13 +87,21 @@ class DeprecatedNamesInManualTest {
     }
 
     private static List<Path> manualAndExamples() throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
+        try (Stream<Path> files = sourceFiles(ROOT.resolve("docs"))) {
             return Stream.concat(Stream.of("README.md", "README.zh-CN.md").map(ROOT::resolve), files)
                     .filter(file -> file.toString().endsWith(".md")
                             || (file.startsWith(ROOT.resolve("docs/examples"))
                                     && file.toString().endsWith(".java")))
-                    .filter(file -> !ROOT.relativize(file).toString().matches(".*\\b(target|node_modules)\\b.*"))
                     .toList();
         }
+    }
+
+    /** Lists the files below a path. It does not enter build output, which other modules change at the same time. */
+    private static Stream<Path> sourceFiles(Path path) {
+        if (Stream.of("target", "node_modules", ".git").anyMatch(path::endsWith)) {
+            return Stream.empty();
+        }
+        String[] names = Files.isSymbolicLink(path) ? null : path.toFile().list();
+        return names == null ? Stream.of(path) : Stream.of(names).flatMap(name -> sourceFiles(path.resolve(name)));
     }
 }

@@ -57,12 +57,9 @@ class ManualPagesTest {
             "docs/examples/graceful-upgrade/README.md");
 
     private static List<Path> listMarkdownPages() throws IOException {
-        try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
-            List<Path> pages =
-                    new ArrayList<>(files.filter(file -> file.toString().endsWith(".md"))
-                            .filter(file -> !file.toString().contains("target")
-                                    && !file.toString().contains("node_modules"))
-                            .toList());
+        try (Stream<Path> files = sourceFiles(ROOT.resolve("docs"))) {
+            List<Path> pages = new ArrayList<>(
+                    files.filter(file -> file.toString().endsWith(".md")).toList());
             pages.add(ROOT.resolve("README.md"));
             pages.add(ROOT.resolve("CONTRIBUTING.md"));
             pages.add(ROOT.resolve("CHANGELOG.md"));
@@ -70,6 +67,15 @@ class ManualPagesTest {
             pages.add(ROOT.resolve("SECURITY.md"));
             return pages;
         }
+    }
+
+    /** Lists the files below a path. It does not enter build output, which other modules change at the same time. */
+    private static Stream<Path> sourceFiles(Path path) {
+        if (Stream.of("target", "node_modules", ".git").anyMatch(path::endsWith)) {
+            return Stream.empty();
+        }
+        String[] names = Files.isSymbolicLink(path) ? null : path.toFile().list();
+        return names == null ? Stream.of(path) : Stream.of(names).flatMap(name -> sourceFiles(path.resolve(name)));
     }
 
     private static List<String> extractCodeBlocks(Path page, String language) throws IOException {
@@ -136,7 +142,7 @@ class ManualPagesTest {
     @Test
     void java_snippets_are_excerpts_of_compiled_sources() throws IOException {
         List<String> sources = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(ROOT)) {
+        try (Stream<Path> files = sourceFiles(ROOT)) {
             for (Path file : files.filter(path -> path.toString().endsWith(".java"))
                     .filter(path -> path.toString().contains("/src/"))
                     .toList()) {

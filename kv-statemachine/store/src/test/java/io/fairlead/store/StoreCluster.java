@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,9 +25,12 @@ import java.util.stream.IntStream;
 final class StoreCluster implements AutoCloseable {
     static final Duration HANG_GUARD = Duration.ofSeconds(60);
 
-    /** Ports below the ephemeral range, so that no connection takes the port of a stopped member. */
+    /**
+     * Ports below the ephemeral range, so that no connection takes the port of a stopped member. Each test JVM has the
+     * range that kv-server's {@code FreePort} would give it, because the tests of both modules run at the same time.
+     */
     private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 40) * 500);
+            new AtomicInteger(15_000 + Integer.getInteger("fork", 0) % 8 * 2_000 + new Random().nextInt(1_500));
 
     private final Path root;
     private final int size;

@@ -11,10 +11,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  * elsewhere), so that an outgoing connection cannot take the port of a member that is stopped or not yet started.
  */
 public final class FreePort {
-    private static final int COUNT = 4_000;
+    private static final int COUNT = 2_000;
 
     /** The first port of this JVM's range. Test JVMs that run in parallel use separate ranges. */
-    private static final int FIRST = 15_000 + Integer.getInteger("fork", 0) % 4 * COUNT;
+    private static final int FIRST = 15_000 + Integer.getInteger("fork", 0) % 8 * COUNT;
 
     private static final AtomicInteger NEXT =
             new AtomicInteger(ThreadLocalRandom.current().nextInt(COUNT));
