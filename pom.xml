@@ -41,7 +41,11 @@
   <properties>
     <!-- Tests repeat little code, so the optimizing compiler would only take CPU time from them. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC</test.jvm>
-    <forkCount>3</forkCount>                                    <!-- more than the cores, because many tests wait -->
+    <!-- Test JVMs of one module. Many tests wait, so .mvn/maven.config builds two modules at a time, and the two
+         modules that the others wait for get more JVMs. FreePort has ports for eight in all. -->
+    <forkCount>2</forkCount>
+    <forkCount.core>3</forkCount.core>
+    <forkCount.server>4</forkCount.server>
     <test.timeout>4m</test.timeout>                             <!-- for each test method -->
     <!-- Seconds for each test JVM. It also ends code that JUnit's timeout does not cover, such as constructors. -->
     <surefire.timeout>1800</surefire.timeout>
@@ -435,7 +439,8 @@
       <!-- The long tests, and those that need more than a JDK. It does not repeat the others; see CONTRIBUTING.md. -->
       <id>extended</id>
       <properties>
-        <forkCount>2</forkCount>
+        <forkCount.core>2</forkCount.core>
+        <forkCount.server>2</forkCount.server>
         <test.timeout>12m</test.timeout>
         <surefire.timeout>3600</surefire.timeout>
         <groups>extended</groups>
@@ -526,6 +531,8 @@
         <enforcer.skip>true</enforcer.skip>
         <protobuf.skip>true</protobuf.skip>
         <forkCount>1</forkCount>
+        <forkCount.core>1</forkCount.core>
+        <forkCount.server>1</forkCount.server>
       </properties>
     </profile>
     <profile>

@@ -15,6 +15,7 @@
   <properties>
     <api>io.fairlead.raft,io.fairlead.raft.message,io.fairlead.raft.session,io.fairlead.raft.spi</api> <!-- the packages that are a promise: module-info has the same -->
     <api.except>io.fairlead.raft.session.Request$*</api.except> <!-- public as members of an interface that nobody else sees -->
+    <forkCount>${forkCount.core}</forkCount>
   </properties>
 
   <dependencies>

@@ -15,6 +15,7 @@
   <packaging>pom</packaging>
   <description>Two services and a gateway. The manual's page "Your first service" explains them.</description>
 
+  <!-- The gateway's test starts the jars of both services, so .mvn/maven.config builds one module at a time. -->
   <modules>
     <module>pricing</module>
     <module>orders</module>
