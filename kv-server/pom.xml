@@ -18,6 +18,8 @@
     <api.exposed>,io.fairlead.server.auth.Tokens,io.fairlead.server.consul.ConsulRules,io.fairlead.server.dns.DnsRules,io.fairlead.server.eureka.EurekaRules,io.fairlead.server.nacos.NacosRules,io.fairlead.server.zookeeper.ZooKeeperRules,io.fairlead.server.ops.Figure,io.fairlead.server.members.Members,io.fairlead.server.members.Members$Changed,io.fairlead.server.members.MemberChange*,io.fairlead.server.replica.Audit,io.fairlead.server.replica.Audit$Deed,io.fairlead.server.replica.Barriers,io.fairlead.server.replica.Caller,io.fairlead.server.replica.FloodGate$Lane,io.fairlead.server.replica.Refusals,io.fairlead.server.replica.Replica,io.fairlead.server.replica.Replica$*,io.fairlead.server.replica.ReplicaException*,io.fairlead.server.replica.SlowCalls*,io.fairlead.server.replica.Standing,io.fairlead.server.rpc.CallCounts,io.fairlead.server.rpc.Code,io.fairlead.server.rpc.LongMessage,io.fairlead.server.rpc.Reply,io.fairlead.server.rpc.Requests,io.fairlead.server.rpc.Responses,io.fairlead.server.rpc.Rpc*,io.fairlead.server.rpc.Streaming,io.fairlead.server.rpc.Tracer*,io.fairlead.server.rpc.Unary,io.fairlead.server.tls.Encryption,io.fairlead.server.tls.KeyFiles,io.fairlead.server.tls.OptionFile,io.fairlead.server.tls.TlsRules</api.exposed>
     <api.except>@io.fairlead.server.common.Internal</api.except>
     <forkCount>${forkCount.server}</forkCount>
+    <!-- The last packages have short tests. In the file system's order, a long class can run last and alone. -->
+    <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
 
   <dependencies>
