@@ -54,7 +54,7 @@ record ConsulCatalogJson(String datacenter) {
         ObjectNode json = object();
         json.put("ID", node.id());
         json.put("Node", node.name());
-        json.put("Address", node.listedAddress());
+        json.put("Address", node.address());
         json.put("Datacenter", datacenter);
         json.set("TaggedAddresses", orNull(node.taggedAddresses()));
         json.set(metadataField, orNull(node.metadata()));

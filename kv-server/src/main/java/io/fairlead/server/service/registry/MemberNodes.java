@@ -27,7 +27,7 @@ public final class MemberNodes {
         String url = member.getPeerURLsCount() == 0 ? "" : member.getPeerURLs(0);
         String authority = url.substring(url.lastIndexOf('/') + 1);
         String host = authority.substring(0, Math.max(0, authority.lastIndexOf(':')));
-        if (host.isEmpty() || host.equals("localhost") || url.startsWith("unix")) {
+        if (host.isEmpty() || host.equals("localhost") || host.equals("0.0.0.0") || url.startsWith("unix")) {
             return "127.0.0.1";
         }
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;

@@ -2,7 +2,6 @@ package io.fairlead.server.service.registry;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.netty.util.NetUtil;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -18,16 +17,13 @@ import org.jspecify.annotations.Nullable;
  * @param hasAgent false if it is known only because a client has described it; such a node has no {@code serfHealth}
  * @param record its metadata, checks and maintenance mode; null if it has none of these
  * @param revision of the record, or of the instance that the node is derived from
- * @param listedAddress the address in Consul's HTTP API; see {@link #impliedBy}
  */
 public record Node(
         String name,
         String address,
         boolean hasAgent,
         @Nullable RegisteredInstance record,
-        long revision,
-        String listedAddress) {
-    private static final String UNKNOWN_ADDRESS = "0.0.0.0";
+        long revision) {
     private static final String ID = "node.id";
     private static final String AGENT = "node.agent";
     private static final String ADDRESS_PREFIX = "node.address.";
@@ -35,30 +31,11 @@ public record Node(
     /** What each of Consul's agents has. */
     private static final Map<String, String> AGENT_METADATA = Map.of("consul-network-segment", "");
 
-    /** Creates a node that is listed with its address. */
-    public Node(String name, String address, boolean hasAgent, @Nullable RegisteredInstance record, long revision) {
-        this(name, address, hasAgent, record, revision, address);
-    }
-
-    /**
-     * The node of an instance, if nothing else describes it. A host name that no client gave as a node's address is not
-     * listed as one: some clients resolve the addresses of all nodes, and fail if one name is unknown. The service's own
-     * address still has the name.
-     */
+    /** The node of an instance, if nothing else describes it. */
     public static Node impliedBy(RegisteredInstance registered) {
         Instance instance = registered.instance();
-        String address = addressOf(instance);
-        boolean isListed = instance.node() != null
-                || instance.extras().containsKey(ConsulAttributes.NODE)
-                || NetUtil.isValidIpV4Address(address)
-                || NetUtil.isValidIpV6Address(address);
         return new Node(
-                instance.nodeName(),
-                address,
-                impliesAgent(instance),
-                null,
-                registered.createRevision(),
-                isListed ? address : UNKNOWN_ADDRESS);
+                instance.nodeName(), addressOf(instance), impliesAgent(instance), null, registered.createRevision());
     }
 
     static String addressOf(Instance instance) {
@@ -72,7 +49,7 @@ public record Node(
 
     /** This node with or without an agent. */
     public Node withAgent(boolean newHasAgent) {
-        return new Node(name, address, newHasAgent, record, revision, listedAddress);
+        return new Node(name, address, newHasAgent, record, revision);
     }
 
     /** The node of a host that has no record. */
@@ -113,7 +90,7 @@ public record Node(
                     addresses.put(key.substring(ADDRESS_PREFIX.length()), value);
                 }
             });
-        } else if (hasAgent && listedAddress.equals(address)) {
+        } else if (hasAgent) {
             String family = address.contains(":") ? "_ipv6" : "_ipv4";
             for (String network : new String[] {"lan", "wan"}) {
                 addresses.put(network, address);

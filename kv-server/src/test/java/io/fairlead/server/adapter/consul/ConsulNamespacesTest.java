@@ -6,10 +6,12 @@ import static io.fairlead.server.adapter.consul.ConsulCalls.consulIndexOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.fairlead.kv.proto.Member;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.TestMember;
+import io.fairlead.server.service.registry.MemberNodes;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -257,6 +259,13 @@ class ConsulNamespacesTest {
     }
 
     @Test
+    void node_of_a_member_that_advertises_the_wildcard_has_the_loopback_address() {
+        assertThat(MemberNodes.addressOf(
+                        Member.newBuilder().addPeerURLs("http://0.0.0.0:2380").build()))
+                .isEqualTo("127.0.0.1");
+    }
+
+    @Test
     void catalog_entry_of_an_instance_with_only_a_host_name_has_that_name() {
         put("/registry/v1/services/db/instances/1?namespace=hosts", "{'host':'db.invalid','port':80}");
 
@@ -265,17 +274,17 @@ class ConsulNamespacesTest {
     }
 
     @Test
-    void node_of_an_instance_with_only_a_host_name_has_an_ip_address() {
+    void node_of_an_instance_with_only_a_host_name_has_that_name() {
         put("/registry/v1/services/named/instances/1?namespace=prod", "{'host':'named.invalid','port':80}");
 
         JsonNode entry = get("/v1/health/service/named?ns=prod").get(0);
 
-        assertThat(entry.at("/Node/Address").asText()).isEqualTo("0.0.0.0");
+        assertThat(entry.at("/Node/Address").asText()).isEqualTo("named.invalid");
         assertThat(entry.at("/Service/Address").asText()).isEqualTo("named.invalid");
         assertThat(get("/v1/catalog/node/named.invalid?ns=prod")
                         .at("/Node/Address")
                         .asText())
-                .isEqualTo("0.0.0.0");
+                .isEqualTo("named.invalid");
         assertThat(get("/v1/catalog/node/named.invalid").isNull()).isTrue();
     }
 }
