@@ -10,6 +10,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.boot.context.properties.source.UnboundElementsSourceFilter;
@@ -97,11 +98,22 @@ public record FairleadCloudProperties(
      * @param refresh Whether to refresh the application when an imported document changes.
      * @param labels Labels by which canary releases select this instance.
      * @param clientName Name by which a canary release to a percentage of clients selects this instance. Defaults to its IP address.
+     * @param strict Whether an import from a namespace that does not exist fails the start, instead of logging a warning.
      */
     public record Config(
             @DefaultValue("true") boolean refresh,
             @DefaultValue List<String> labels,
-            @Nullable String clientName) {}
+            @Nullable String clientName,
+            @DefaultValue("false") boolean strict) {
+        /** Creates the settings. */
+        @ConstructorBinding
+        public Config {}
+
+        /** Creates settings that are not strict. */
+        public Config(boolean refresh, List<String> labels, @Nullable String clientName) {
+            this(refresh, labels, clientName, false);
+        }
+    }
 
     /**
      * This application as an instance of a service.

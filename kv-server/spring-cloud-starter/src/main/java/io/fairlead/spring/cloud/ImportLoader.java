@@ -51,7 +51,7 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
                     && names.stream()
                             .allMatch(name ->
                                     ImportedVersions.versionOf(name, snapshot).isEmpty())) {
-                requireNamespace(location, client);
+                checkNamespace(location, client);
             }
             status.staleSince()
                     .ifPresent(since ->
@@ -96,17 +96,23 @@ final class ImportLoader implements ConfigDataLoader<ImportLocation> {
                         : ConfigData.Options.NONE);
     }
 
-    private static void requireNamespace(ImportLocation location, FairleadClient client) {
+    /** A missing namespace may be misspelled, but it is also what the first application of a new one finds. */
+    private void checkNamespace(ImportLocation location, FairleadClient client) {
         String namespace = ownNames(location).get(0).namespace();
-        if (!client.hasNamespace(namespace) && !hasServices(client, namespace)) {
-            throw new InvalidConfigurationPropertyValueException(
-                    location.sets("namespace") ? "spring.config.import" : FairleadCloudProperties.PREFIX + ".namespace",
-                    namespace,
-                    "The cluster has no namespace '" + namespace
-                            + "'. Correct the name. If the namespace is new, publish a document in it, create it with"
-                            + " 'kvctl namespace describe NAMESPACE --description TEXT',"
-                            + " or write 'optional:" + location + "' in spring.config.import.");
+        if (client.hasNamespace(namespace) || hasServices(client, namespace)) {
+            return;
         }
+        String property =
+                location.sets("namespace") ? "spring.config.import" : FairleadCloudProperties.PREFIX + ".namespace";
+        String problem = "The cluster has no namespace '" + namespace + "'. Check the name in " + property
+                + ". If the namespace is new, publish a document in it, create it with"
+                + " 'kvctl namespace describe NAMESPACE --description TEXT',"
+                + " or write 'optional:" + location + "' in spring.config.import.";
+        if (location.properties().config().strict()) {
+            throw new InvalidConfigurationPropertyValueException(property, namespace, problem);
+        }
+        log.warn(
+                problem + " To fail the start instead, set " + FairleadCloudProperties.PREFIX + ".config.strict=true.");
     }
 
     private static boolean hasServices(FairleadClient client, String namespace) {

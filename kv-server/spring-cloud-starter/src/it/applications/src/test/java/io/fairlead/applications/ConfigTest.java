@@ -222,8 +222,17 @@ class ConfigTest extends ApplicationTest {
     }
 
     @Test
-    void the_first_application_of_a_namespace_is_told_how_to_create_it() {
-        assertThatThrownBy(() -> start(Application.class, IMPORT))
+    void the_first_application_of_a_namespace_starts_with_a_warning(CapturedOutput output) {
+        Supplier<String> greeting = greetingOf(start(Application.class, IMPORT));
+
+        assertThat(output).contains("The cluster has no namespace '" + namespace + "'", "config.strict=true");
+        publish("orders.yml", "shop.greeting: first");
+        eventually(() -> assertThat(greeting.get()).isEqualTo("first"));
+    }
+
+    @Test
+    void a_strict_import_fails_until_its_namespace_exists() {
+        assertThatThrownBy(() -> start(Application.class, IMPORT, "~.config.strict=true"))
                 .hasMessageContainingAll("spring.cloud.fairlead.namespace", namespace, "kvctl namespace describe");
 
         HttpResponse<String> created = send(HttpRequest.newBuilder(
@@ -231,7 +240,9 @@ class ConfigTest extends ApplicationTest {
                 .PUT(HttpRequest.BodyPublishers.noBody()));
 
         assertThat(created.statusCode()).as(created.body()).isLessThan(300);
-        assertThat(greetingOf(start(Application.class, IMPORT)).get()).isEqualTo("none");
+        assertThat(greetingOf(start(Application.class, IMPORT, "~.config.strict=true"))
+                        .get())
+                .isEqualTo("none");
     }
 
     private String files(String ofProfile) throws IOException {
