@@ -30,6 +30,9 @@ public final class SystemKeys {
     public static final String PREFIX_LIMITS = LIMITS_ROOT + "prefix/";
     public static final String USER_LIMITS = LIMITS_ROOT + "user/";
 
+    /** Copies of another cluster's records, which have no effect in this one. */
+    public static final String MIRRORED = ROOT + "mirrored/";
+
     public static final String NACOS_EPOCH = ROOT + "nacos/epoch";
     public static final String NACOS_NAMESPACES = ROOT + "nacos/namespaces/";
     public static final String NACOS_SERVICES = ROOT + "nacos/services/";

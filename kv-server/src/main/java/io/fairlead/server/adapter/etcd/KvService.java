@@ -87,8 +87,8 @@ record KvService(Replica replica, EtcdResponder responder, StreamedResponses str
      * Resuming there first would be a second hand-off.
      */
     private void put(Caller caller, PutRequest request, Reply reply) {
-        CallerExecutor.withoutResuming(
-                () -> responder.sendResult(replica.write(caller, KvCommand.Kind.PUT, request), reply));
+        CallerExecutor.withoutResuming(() -> responder.sendResult(
+                replica.write(caller, KvCommand.Kind.PUT, MirroredRecords.redirect(request)), reply));
     }
 
     private void compact(Caller caller, CompactionRequest request, Reply reply) {
@@ -183,7 +183,7 @@ record KvService(Replica replica, EtcdResponder responder, StreamedResponses str
 
     private CompletionStage<KvResult> execute(Caller caller, TxnRequest request) {
         if (!KvRequests.isReadOnly(request)) {
-            return replica.write(caller, KvCommand.Kind.TXN, request);
+            return MirroredRecords.write(replica, caller, request);
         }
         return replica.read(
                 caller,
