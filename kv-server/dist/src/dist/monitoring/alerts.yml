@@ -68,7 +68,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Writes are rejected at the limit {{ $labels.limit }}"
-          description: A namespace or a user has used up its default share of the store or the leases. See 'kvctl quota list' and the log.
+          description: Documents have used up their share of the store, or a user has used up its share of the leases. See 'kvctl quota list' and the log.
       - alert: FairleadFallsBehind
         expr: max by (job) (fairlead_raft_commit_index{job="fairlead"}) - on (job) group_right () fairlead_raft_applied_index{job="fairlead"} > 100000
         for: 5m

@@ -148,7 +148,7 @@ tests:
           - exp_labels: {severity: warning, job: fairlead, limit: user_lease_share}
             exp_annotations:
               summary: Writes are rejected at the limit user_lease_share
-              description: A namespace or a user has used up its default share of the store or the leases. See 'kvctl quota list' and the log.
+              description: Documents have used up their share of the store, or a user has used up its share of the leases. See 'kvctl quota list' and the log.
   - name: FairleadCertificateExpiresSoon fires only after its condition has begun
     interval: 1m
     input_series:

@@ -104,6 +104,11 @@ public enum Feature {
     TOKEN_TRACKING(3),
     /** Namespaces have quotas and a stored usage, and some leases are reserved for registrations. */
     NAMESPACE_QUOTAS(3),
+    /**
+     * A namespace without a quota may use all of the store that is not reserved for registrations. At lower levels, its
+     * documents may take half of the store.
+     */
+    LARGE_NAMESPACES(4),
     /** Enables {@link KvCommand.Kind#SESSION}. At lower levels, each tab of the console keeps a login token. */
     SESSIONS(3),
     /** An API token can have a namespace and group, and ZooKeeper clients get a chroot for each. */

@@ -47,15 +47,30 @@ class NamespaceQuotaTest {
     @Test
     void shares_of_the_store_hold_for_writes_that_several_members_have_admitted() {
         upgrade();
+
+        assertThat(putThirdsOfTheStore("a/doc/g/1", "a/doc/g/2", "b/doc/g/1", "c/doc/g/1"))
+                .containsExactly("ok", "namespace_store_share", "ok", "store_bytes_for_documents");
+    }
+
+    @Test
+    void one_namespace_may_use_all_but_the_reserve_from_level_4() {
+        store.apply(
+                Kind.RAISE_FEATURE_LEVEL,
+                RaiseFeatureLevelRequest.newBuilder().setLevel(4).build());
+
+        assertThat(putThirdsOfTheStore("a/doc/g/1", "a/doc/g/2", "a/doc/g/3"))
+                .containsExactly("ok", "ok", "store_bytes_for_documents");
+    }
+
+    private List<String> putThirdsOfTheStore(String... keys) {
         List<String> results = new ArrayList<>();
-        for (String key : List.of("a/doc/g/1", "a/doc/g/2", "b/doc/g/1", "c/doc/g/1")) {
+        for (String key : keys) {
             AtomicWriteRequest.Builder write = AtomicWriteRequest.newBuilder().setStoreQuotaBytes(1000);
             write.getTxnBuilder().addSuccessBuilder().setRequestPut(put("@sys/config/" + key, "x".repeat(300)));
             KvResult result = store.apply(Kind.ATOMIC_WRITE, write.build());
             results.add(result.isError() ? result.exceededLimits().get(0).name() : "ok");
         }
-
-        assertThat(results).containsExactly("ok", "namespace_store_share", "ok", "store_bytes_for_documents");
+        return results;
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.fairlead.server.replica;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.limit.DocumentShares;
@@ -160,9 +161,11 @@ final class NamespaceAdmission {
     long excessBytes(String namespace, NamespaceUsage added) {
         Limit quota = store.limits().quotaOfBytes(namespace);
         NamespaceUsage after = store.namespaceUsage(namespace).plus(added);
-        return quota == null
-                ? after.configBytes() - shares.ofNamespace()
-                : after.of(Kind.BYTES) - quota.max(Kind.BYTES);
+        if (quota != null) {
+            return after.of(Kind.BYTES) - quota.max(Kind.BYTES);
+        }
+        return after.configBytes()
+                - (replica.supports(Feature.LARGE_NAMESPACES) ? Long.MAX_VALUE : shares.ofNamespace());
     }
 
     /** Leaves it to the state machine if a quota is exceeded only together with writes in flight. */

@@ -78,7 +78,7 @@ public final class StoreLimits {
             "");
     private static final Limit NAMESPACE_SHARE = GROUP.variable(
             "namespace_store_share",
-            "Size of the documents of a namespace without a quota of bytes",
+            "Size of the documents of a namespace without a quota of bytes, below feature level 4",
             "50% of `--quota-backend-bytes`",
             "");
     private static final Limit DOCUMENT_SPACE = GROUP.variable(

@@ -9,7 +9,7 @@ import io.fairlead.kv.KvResult;
  * @param storeBytes the storage quota
  */
 public record DocumentShares(long storeBytes) {
-    /** Returns the share of a namespace that has no quota of bytes. */
+    /** Returns the share of a namespace that has no quota of bytes. It applies only below feature level 4. */
     public long ofNamespace() {
         return storeBytes / 2;
     }

@@ -134,6 +134,7 @@ public final class LimitTable implements KeyUsageTracker {
             long bytes = added.getValue().configBytes();
             total += bytes;
             if (bytes > 0
+                    && !featureLevel.supports(Feature.LARGE_NAMESPACES)
                     && limits.quotaOfBytes(added.getKey()) == null
                     && namespaceUsage.current(added.getKey()).configBytes() + bytes > shares.ofNamespace()) {
                 return Optional.of(shares.namespaceExceeded(added.getKey()));

@@ -114,14 +114,15 @@ class QuotaRoutesTest {
     }
 
     @Test
-    void documents_leave_space_for_other_teams_and_for_registrations() {
+    void documents_are_refused_only_to_leave_space_for_registrations() {
         String text = "x".repeat(100_000);
-        for (int i = 0; i < 30; i++) {
-            succeed("ann", "PUT", DOCUMENTS + "republished", i + text);
+        // With their histories, these take 80% of the store.
+        for (int i = 0; i < 16; i++) {
+            succeed("ann", "PUT", DOCUMENTS + i, text);
         }
-        assertThat(firstRefusal(i -> send("ann", "PUT", DOCUMENTS + i, text)).body())
-                .contains("namespace_store_share");
-        succeed("bob", "PUT", DOCUMENTS + "a?namespace=other", text);
+        assertThat(firstRefusal(i -> send("ann", "PUT", DOCUMENTS + "more" + i, text))
+                        .body())
+                .contains("reserved for registrations");
         succeed("root", "PUT", QUOTAS + "/other", "{'bytes':10000000}");
         assertThat(firstRefusal(i -> send("bob", "PUT", DOCUMENTS + i + "?namespace=other", text))
                         .body())
@@ -129,8 +130,8 @@ class QuotaRoutesTest {
 
         succeed("ann", "PUT", INSTANCES + "1", INSTANCE);
         assertThat(member.replica().alarms()).isEmpty();
-        succeed("bob", "DELETE", DOCUMENTS + "0?namespace=other", "");
-        succeed("bob", "DELETE", DOCUMENTS + "1?namespace=other", "");
+        succeed("ann", "DELETE", DOCUMENTS + "0", "");
+        succeed("ann", "DELETE", DOCUMENTS + "1", "");
         succeed("bob", "PUT", DOCUMENTS + "b?namespace=other", "x".repeat(50_000));
     }
 
