@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.auth.Rights;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.server.adapter.shared.JsonStream;
 import io.fairlead.server.api.http.WebException;
@@ -271,7 +272,12 @@ final class AccessRoutes {
                 .put(token.role().isEmpty() ? "user" : "role", token.role().isEmpty() ? token.user() : token.role())
                 .put("created", token.created().toString());
         if (!token.creator().isEmpty()) {
-            json.put("creator", token.creator());
+            json.put("createdBy", token.creator());
+            // This field adds a column to 'kvctl token list', so it must not appear for more tokens than at level 3.
+            Rights creator = replica.accounts().permissionsOf(token.creator());
+            if (token.isPipeline() || (!token.role().isEmpty() && (creator == null || !creator.isRoot()))) {
+                json.put("creator", token.creator());
+            }
         }
         if (token.isPipeline()) {
             json.put("pipeline", true);

@@ -114,7 +114,7 @@ export default function Access({ identity, namespace, namespaces }) {
             () => request('DELETE', auth(['groups'], { group, role })))}</td></tr>`} /><//>`}
     <${Card} title=${t('API tokens')} more=${(isAdministrator(identity) || !(identity.anonymous || identity.user.startsWith('token:'))) && button(CreateToken, t('New token'))}>
       <${Table} headings=${[t('Name'), t('Role'), t('User'), t('Last used'), t('Expires'), '']} items=${tokens} empty=${t('There are no API tokens.')}
-        row=${({ name, role, user, creator, pipeline, lastUsed, expires, expired, expiresSoon }) => html`<tr key=${name}>
+        row=${({ name, role, user, createdBy: creator, pipeline, lastUsed, expires, expired, expiresSoon }) => html`<tr key=${name}>
           <td class="first"><b>${name}</b></td><td>${role} ${pipeline && html`<${Badge} kind="info">${t('pipeline')}<//>`}</td>
           <td>${user} ${creator && creator !== user && html`<small>${t('created by {0}', creator)}</small>`}</td>
           <td>${lastUsed ? moment(Date.parse(lastUsed)) : t('no recorded use')}</td>

@@ -4254,6 +4254,9 @@ components:
             $ref: '#/components/schemas/KeyPermission'
           description: >-
             The permissions on keys, including what is left of a grant that was changed with etcd's tools.
+    # Only a reference: in Go, a generated type of this name would collide with the constructor of Token.
+    NewToken:
+      $ref: '#/components/schemas/TokenRequest'
     TokenRequest:
       type: object
       description: A request for an API token.
@@ -4293,7 +4296,8 @@ components:
       type: object
       description: An API token.
       properties:
-        creator: {type: string, description: The user who created the token. Absent for a personal token.}
+        createdBy: {type: string, description: The user who created the token. Absent for a personal token.}
+        creator: {type: string, description: 'The same user, only for a pipeline token or a token of a namespace administrator.'}
         pipeline: {type: boolean, description: Whether its change requests count as those of its creator.}
         name:
           type: string

@@ -164,6 +164,10 @@ class HttpApiPageTest {
 
     private void appendSchema(String name, JsonNode schema) {
         appendParagraph("### " + name);
+        if (schema.has("$ref")) {
+            appendParagraph("An alias of " + describeType(schema) + ".");
+            return;
+        }
         appendParagraph(requireDescription(schema));
         if (schema.has("properties")) {
             appendTableHeader("Field", "Type", "Description");
