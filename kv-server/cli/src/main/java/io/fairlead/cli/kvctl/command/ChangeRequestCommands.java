@@ -158,9 +158,14 @@ public final class ChangeRequestCommands {
     void rebase(@Mixin RequestRef reference) {
         ConfigApi api = new ConfigApi(context);
         JsonNode request = reference.fetch(api);
-        // A rebase is an edit, which would void the approval for nothing.
         boolean isCurrent = !request.has("closing") && !request.path("stale").asBoolean();
-        printDetails(api, isCurrent ? request : act(api, request, "rebase", Json.MAPPER.createObjectNode()));
+        // A rebase is an edit, which would void an approval, or bar a reviewer, for nothing. Otherwise it is sent,
+        // because scripts expect the next revision.
+        boolean harmsReview = request.has("approval")
+                || !request.path("approvals").isEmpty()
+                || request.path("mayApprove").asBoolean();
+        printDetails(
+                api, isCurrent && harmsReview ? request : act(api, request, "rebase", Json.MAPPER.createObjectNode()));
     }
 
     @Command(
