@@ -38,7 +38,7 @@ final class Masks {
         Map<String, String> masked = new LinkedHashMap<>();
         result.fields.forEach((path, value) -> {
             if (ignored.stream().noneMatch(pattern -> pattern.matcher(path).matches())) {
-                masked.put(named(path), fields.matcher(path).find() ? typeOf(value) : mask(step, value));
+                masked.put(named(path), mask(step, fields.matcher(path).find() ? typeOf(value) : value));
             }
         });
         return masked;
