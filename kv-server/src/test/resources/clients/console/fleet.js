@@ -121,7 +121,7 @@ async function loseMember(admin) {
 
 async function loseQuorum(admin) {
   console.log('stopFollower');
-  await admin.sees('No quorum');
+  await admin.sees('Other members may still work');
   await admin.page.reload();
   await admin.sees('1 of 3 voting members are reachable');
   await admin.row('this member', 'no leader').waitFor();

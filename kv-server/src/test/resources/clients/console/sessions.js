@@ -79,7 +79,7 @@ run(async (browser) => {
   await other.open('Configuration', 'a.txt');
 
   console.log('stopFollower');
-  await other.sees('No quorum');
+  await other.sees('Other members may still work');
   await other.page.reload();
   await other.button('Sign out').click();
   await other.sees('The cluster could not record that');

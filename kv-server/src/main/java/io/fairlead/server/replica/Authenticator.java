@@ -8,10 +8,12 @@ import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.comparison.TokenKeys;
 import io.fairlead.kv.proto.AuthState;
+import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.auth.ApiTokens;
 import io.fairlead.server.auth.AuthException;
 import io.fairlead.server.auth.AuthLimits;
+import io.fairlead.server.auth.DiagnosticLogin;
 import io.fairlead.server.auth.NoTokenException;
 import io.fairlead.server.auth.PasswordHasher;
 import io.fairlead.server.auth.SaslSecrets;
@@ -63,20 +65,62 @@ public final class Authenticator {
      *     {@link RejectedExecutionException} if the host's queue is full, or with a {@link ReplicaException}
      */
     public CompletionStage<String> authenticate(Caller caller, String name, String password) {
-        return logIn(caller, name, password).thenApply(Login::token);
+        return logIn(caller, name, password, this::check).thenApply(Login::token);
     }
 
     /** Like {@link #authenticate}, but completes with the record of the user or API token, as it was verified. */
     @Internal
     public CompletionStage<User> verifiedRecord(Caller caller, String name, String password) {
-        return logIn(caller, name, password).thenApply(Login::verified);
+        return logIn(caller, name, password, this::check).thenApply(Login::verified);
     }
 
-    private CompletionStage<Login> logIn(Caller caller, String name, String password) {
+    /**
+     * Returns the caller as the user of its {@link DiagnosticLogin}, or unchanged if it has none. A member without a
+     * quorum checks the password against its own data. That may be outdated, so the client gets no token, and the result
+     * must not be used for stored data.
+     */
+    @Internal
+    public CompletionStage<Caller> forDiagnosis(Caller caller) {
+        AuthenticateRequest login = DiagnosticLogin.decode(caller.token()).orElse(null);
+        if (login == null) {
+            return CompletableFuture.completedFuture(caller);
+        }
+        if (!replica.accounts().isEnabled()) {
+            return CompletableFuture.completedFuture(actingAs(caller, "", ""));
+        }
+        boolean hasQuorum = replica.raftStatus().hasLeader()
+                && !replica.staleReads().quorum().isLost();
+        return logIn(
+                        actingAs(caller, "", ""),
+                        login.getName(),
+                        login.getPassword(),
+                        hasQuorum ? this::check : this::checkLocally)
+                .thenApply(verified -> actingAs(caller, verified.user, verified.token));
+    }
+
+    private static Caller actingAs(Caller caller, String user, String token) {
+        return new ForwardingCaller(caller) {
+            @Override
+            public String token() {
+                return token;
+            }
+
+            @Override
+            public String commonName() {
+                return user;
+            }
+        };
+    }
+
+    private interface PasswordCheck {
+        CompletionStage<Login> run(Caller caller, String name, String password);
+    }
+
+    private CompletionStage<Login> logIn(Caller caller, String name, String password, PasswordCheck check) {
         Caller named = withoutAnonymousRole(caller);
         return AuthLimits.LOGIN.isExceededBy((long) name.length() + password.length())
                 ? replica.auditLogin(named, "", "", refuse(named))
-                : replica.auditLogin(named, name, password, check(named, name, password));
+                : replica.auditLogin(named, name, password, check.run(named, name, password));
     }
 
     /** A login brings credentials, so the anonymous role of its protocol does not apply. */
@@ -141,12 +185,32 @@ public final class Authenticator {
 
     private CompletionStage<Login> check(Caller caller, String name, String password) {
         return readAccounts(caller, accounts -> findUser(accounts, name, password))
-                .thenCompose(found -> found.isApiToken
-                        ? CompletableFuture.completedFuture(
-                                new Login(ApiTokens.userOf(found.user), password, found.user))
-                        : passwords
-                                .verify(hostOf(caller), caller::isCancelled, password, found.user.getPassword())
-                                .thenApply(matches -> new Login(name, issueToken(found, matches), found.user)));
+                .thenCompose(found -> verify(caller, name, password, found));
+    }
+
+    private CompletionStage<Login> checkLocally(Caller caller, String name, String password) {
+        return replica.read(caller, Need.NOTHING, Freshness.LOCAL, Length.SHORT, store -> {
+                    if (!store.accounts().isEnabled()) {
+                        throw replica.incomplete(); // It requires users, but has not received them yet.
+                    }
+                    return findUser(store.accounts(), name, password);
+                })
+                .thenCompose(found -> {
+                    // A restored store has no token key yet. Any key will do, because the token is discarded.
+                    AuthState state = found.state.toBuilder()
+                            .setTokenKey(TokenKeys.generate())
+                            .build();
+                    return verify(caller, name, password, new Candidate(found.user, state, found.isApiToken))
+                            .thenApply(login -> found.isApiToken ? login : new Login(login.user, "", login.verified));
+                });
+    }
+
+    private CompletionStage<Login> verify(Caller caller, String name, String password, Candidate found) {
+        return found.isApiToken
+                ? CompletableFuture.completedFuture(new Login(ApiTokens.userOf(found.user), password, found.user))
+                : passwords
+                        .verify(hostOf(caller), caller::isCancelled, password, found.user.getPassword())
+                        .thenApply(matches -> new Login(name, issueToken(found, matches), found.user));
     }
 
     /** Reads the current accounts. The first login after a restore has to set the token key before that. */

@@ -61,6 +61,6 @@ record BackupCheck(RaftGroup<?> group, KvStore store, BooleanSupplier hasReplaye
         return hasReplayedLog.getAsBoolean()
                 ? Optional.empty()
                 : Optional.of(
-                        "this member has not caught up since it crashed, and cannot apply the rest of its log without a quorum; use another member, or run force-new-cluster if the quorum is lost permanently");
+                        "this member has not caught up since it crashed, and cannot apply the rest of its log without a quorum; use another member, or stop this one and copy its data directory");
     }
 }

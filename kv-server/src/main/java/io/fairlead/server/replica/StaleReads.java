@@ -167,7 +167,7 @@ public final class StaleReads {
             return new ReplicaException(
                     ReplicaException.Reason.TIMED_OUT,
                     true,
-                    "no quorum is reachable, and "
+                    "no quorum is reachable from this member, and "
                             + age().map(age -> "this member's data is " + (age.toSeconds() + 1)
                                             + " s old, more than the accepted " + maxAge.toSeconds() + " s")
                                     .orElse("the age of this member's data is unknown")

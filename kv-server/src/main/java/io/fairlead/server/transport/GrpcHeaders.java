@@ -1,5 +1,6 @@
 package io.fairlead.server.transport;
 
+import io.fairlead.server.auth.DiagnosticLogin;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.RpcError;
@@ -39,6 +40,7 @@ final class GrpcHeaders {
     private static final AsciiString AUTHORIZATION = AsciiString.cached("authorization");
 
     private static final AsciiString POST = AsciiString.cached("POST");
+    private static final AsciiString LOGIN = AsciiString.cached(DiagnosticLogin.HEADER);
     private static final AsciiString HAS_LEADER = AsciiString.cached("hasleader");
     private static final AsciiString TRUE = AsciiString.cached("true");
 
@@ -76,7 +78,8 @@ final class GrpcHeaders {
     /** Returns the client's authentication token, or an empty string. */
     static String token(Http2Headers headers) {
         CharSequence token = headers.get(TOKEN);
-        return Caller.tokenIn(token == null ? headers.get(AUTHORIZATION) : token);
+        token = token == null ? headers.get(AUTHORIZATION) : token;
+        return Caller.tokenIn(token == null ? headers.get(LOGIN) : token);
     }
 
     /**

@@ -154,7 +154,7 @@ final class PeerMonitor {
 
     private String describeMissingLeader() {
         if (!othersHaveLeader) {
-            return "there is no leader, which needs a majority of the members";
+            return "this member has no leader, which needs a majority of the members";
         }
         return "no leader has reached this member, although the others have one: check that they can connect to "
                 + settings.address()

@@ -11,7 +11,9 @@ import io.fairlead.kv.proto.MemberRemoveRequest;
 import io.fairlead.kv.proto.MemberRemoveResponse;
 import io.fairlead.kv.proto.MemberUpdateRequest;
 import io.fairlead.kv.proto.MemberUpdateResponse;
+import io.fairlead.server.limits.CallerExecutor;
 import io.fairlead.server.members.MemberChange;
+import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -20,7 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /** etcd's Cluster service: lists and changes the cluster's members. */
-record ClusterService(Replica replica, EtcdResponder responder) {
+record ClusterService(Replica replica, EtcdResponder responder, Authenticator authenticator) {
     private static final String SERVICE = "etcdserverpb.Cluster/";
 
     /** Registers this service's methods. */
@@ -29,7 +31,8 @@ record ClusterService(Replica replica, EtcdResponder responder) {
                 SERVICE + "MemberList",
                 MemberListRequest.getDefaultInstance(),
                 MemberListResponse.getDefaultInstance(),
-                responder.message(this::memberList));
+                responder.message((caller, request) -> CallerExecutor.resume(authenticator.forDiagnosis(caller))
+                        .thenCompose(user -> memberList(user, request))));
         rpcs.unary(
                 SERVICE + "MemberAdd",
                 MemberAddRequest.getDefaultInstance(),

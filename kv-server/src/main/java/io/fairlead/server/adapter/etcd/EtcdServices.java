@@ -34,8 +34,8 @@ public final class EtcdServices {
         new LeaseService(replica, responder, leases).addTo(rpcs);
         new LockService(queue, kv, sessions).addTo(rpcs);
         new ElectionService(queue, kv, sessions, new ElectionObservers(replica, queue, responder)).addTo(rpcs);
-        new ClusterService(replica, responder).addTo(rpcs);
-        new MaintenanceService(replica, responder).addTo(rpcs);
+        new ClusterService(replica, responder, authenticator).addTo(rpcs);
+        new MaintenanceService(replica, responder, authenticator).addTo(rpcs);
         new SnapshotService(replica).addTo(rpcs);
         new StoreService(replica, new StoreWrites(replica, leases, limits.maxTxnOps())).addTo(rpcs);
         new AuthService(replica, responder, authenticator).addTo(rpcs);

@@ -19,6 +19,8 @@ import io.fairlead.kv.proto.MoveLeaderResponse;
 import io.fairlead.kv.proto.StatusRequest;
 import io.fairlead.kv.proto.StatusResponse;
 import io.fairlead.server.Version;
+import io.fairlead.server.limits.CallerExecutor;
+import io.fairlead.server.replica.Authenticator;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
@@ -32,7 +34,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** etcd's Maintenance service: status, hashes, alarms, defragmentation, leader transfer and downgrade. */
-record MaintenanceService(Replica replica, EtcdResponder responder) {
+record MaintenanceService(Replica replica, EtcdResponder responder, Authenticator authenticator) {
     private static final Pattern VERSION = Pattern.compile("\\d+\\.\\d+(\\.\\d+)?");
     private static final String SERVICE = "etcdserverpb.Maintenance/";
 
@@ -42,7 +44,8 @@ record MaintenanceService(Replica replica, EtcdResponder responder) {
                 SERVICE + "Status",
                 StatusRequest.getDefaultInstance(),
                 StatusResponse.getDefaultInstance(),
-                responder.message(this::status));
+                responder.message((caller, request) -> CallerExecutor.resume(authenticator.forDiagnosis(caller))
+                        .thenCompose(user -> status(user))));
         rpcs.unary(
                 SERVICE + "HashKV",
                 HashKVRequest.getDefaultInstance(),
@@ -81,7 +84,7 @@ record MaintenanceService(Replica replica, EtcdResponder responder) {
                 responder.message(this::downgrade));
     }
 
-    private CompletionStage<StatusResponse> status(Caller caller, StatusRequest request) {
+    private CompletionStage<StatusResponse> status(Caller caller) {
         Standing replicaStatus = replica.raftStatus();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setVersion(Version.ETCD)

@@ -111,7 +111,7 @@ record StoreService(Replica replica, StoreWrites writes) {
             throw invalid(String.valueOf(e.getMessage()));
         }
         if (!replica.raftStatus().hasLeader()) {
-            throw notReady("there is no leader, which needs a majority of the members");
+            throw notReady("this member has no leader, which needs a majority of the members");
         }
         KeyRange range = KeyRange.ofPrefix(layout.prefix().toByteArray());
         Need need = new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range));

@@ -81,14 +81,14 @@ public final class ClusterRoutes {
         routes.withStaleReads(Duration.ZERO)
                 .add("GET", ROOT + "/members", request -> own.members(request).thenApply(RegistryJson::response))
                 .add("GET", ROOT + "/explain", own::explain)
+                .add("GET", ROOT + "/hour", own::hour)
+                .add("GET", ROOT + "/slow-calls", own::slowCalls)
                 .add(
                         "GET",
                         "/config/v1/documents/{document}/clients",
                         EnvironmentRoutes.accepting(
                                 "namespace group q state offset limit stale", request -> own.clients(request, center)));
         routes.add("GET", ROOT + "/new-member", EnvironmentRoutes.accepting("peerURLs replaces", own::checkNewMember))
-                .add("GET", ROOT + "/hour", own::hour)
-                .add("GET", ROOT + "/slow-calls", own::slowCalls)
                 .add("GET", ROOT + "/times", own::times)
                 .add("GET", "/registry/v1/services/{service}/watchers", own::watchers)
                 .add("GET", "/config/v1/documents/{document}/readers", own::readers);
@@ -183,7 +183,7 @@ public final class ClusterRoutes {
                             .valueStream()
                             .map(one -> MemberStatus.of(one, replica.quotaBytes()))
                             .toList();
-                    return ClusterDiagnostics.diagnose(statuses, state, samples, calls);
+                    return ClusterDiagnostics.diagnoseAsMember(statuses, state, samples, calls);
                 }))
                 .thenApply(findings -> RegistryJson.response(
                         RegistryJson.object().set("findings", Json.MAPPER.valueToTree(findings))));

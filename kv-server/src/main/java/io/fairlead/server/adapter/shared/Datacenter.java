@@ -5,6 +5,7 @@ import io.fairlead.server.common.option.OptionValues;
 import io.fairlead.server.common.option.ValueType;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** The name by which Consul clients know the cluster, in the HTTP API and in DNS. */
 public final class Datacenter {
@@ -28,9 +29,14 @@ public final class Datacenter {
 
     /** Adds a problem if the name cannot be a DNS label. */
     public static void validate(OptionValues values, List<String> problems) {
-        if (!name(values).matches("[a-z0-9_-]{1,63}")) {
-            problems.add("--" + OPTION.label() + " is '" + values.text(OPTION)
-                    + "', must be 1 to 63 letters, digits, hyphens or underscores");
-        }
+        problemOf(values.text(OPTION)).ifPresent(problems::add);
+    }
+
+    /** Returns why a name cannot be used; empty if it can. */
+    public static Optional<String> problemOf(String name) {
+        return name.matches("[\\w-]{1,63}")
+                ? Optional.empty()
+                : Optional.of("--" + OPTION.label() + " is '" + name
+                        + "', must be 1 to 63 letters, digits, hyphens or underscores");
     }
 }

@@ -14,6 +14,10 @@ import java.util.stream.StreamSupport;
 
 /** Checks the status that members report. Each finding describes a problem and its remedy. */
 public final class ClusterDiagnostics {
+    /** The remedy for a full store. Its alarm clears by itself, and it needs no defragmentation. */
+    public static final String FREE_SPACE =
+            "delete data, or increase --quota-backend-bytes; if history is not compacted automatically, also run 'kvctl compaction REV'";
+
     private static final double SLOW_SYNC_MILLIS = 10;
     private static final double SLOW_ANSWER_MILLIS = 100;
     private static final long FAR_BEHIND = 5_000;
@@ -26,13 +30,15 @@ public final class ClusterDiagnostics {
     private static final int RECENT_LOOKS = 12;
 
     private final List<MemberStatus> members;
+    private final boolean isViewOfMember;
     private final List<Finding> findings = new ArrayList<>();
 
     /** A problem and its remedy. */
     public record Finding(String problem, String remedy) {}
 
-    private ClusterDiagnostics(List<MemberStatus> members) {
+    private ClusterDiagnostics(List<MemberStatus> members, boolean isViewOfMember) {
         this.members = members;
+        this.isViewOfMember = isViewOfMember;
     }
 
     /**
@@ -45,20 +51,29 @@ public final class ClusterDiagnostics {
      */
     public static List<Finding> diagnose(
             List<MemberStatus> members, JsonNode state, JsonNode hour, JsonNode slowCalls) {
-        ClusterDiagnostics checkup = new ClusterDiagnostics(members);
-        checkup.checkReachability();
-        checkup.checkLeader(state.path("members"));
-        checkup.checkAlarms();
-        checkup.checkBackups(state.path("members"));
-        checkup.checkJobs(state.path("members"));
-        checkup.checkSingleSignOn(state.path("members"));
-        checkup.checkQuota();
-        checkup.checkLag();
-        checkup.checkLatency();
-        checkup.checkClocksAndFreeSpace(state.path("members"));
-        checkup.checkDiskSync(hour.path("members"));
-        checkup.checkSlowCalls(slowCalls.path("calls"));
-        return checkup.findings;
+        return new ClusterDiagnostics(members, false).check(state, hour, slowCalls);
+    }
+
+    /** Like {@link #diagnose}, for what one member has learned from its peers. It cannot know that a quorum is lost. */
+    public static List<Finding> diagnoseAsMember(
+            List<MemberStatus> members, JsonNode state, JsonNode hour, JsonNode slowCalls) {
+        return new ClusterDiagnostics(members, true).check(state, hour, slowCalls);
+    }
+
+    private List<Finding> check(JsonNode state, JsonNode hour, JsonNode slowCalls) {
+        checkReachability();
+        checkLeader(state.path("members"));
+        checkAlarms();
+        checkBackups(state.path("members"));
+        checkJobs(state.path("members"));
+        checkSingleSignOn(state.path("members"));
+        checkQuota();
+        checkLag();
+        checkLatency();
+        checkClocksAndFreeSpace(state.path("members"));
+        checkDiskSync(hour.path("members"));
+        checkSlowCalls(slowCalls.path("calls"));
+        return findings;
     }
 
     private void addFinding(String problem, String remedy) {
@@ -71,7 +86,11 @@ public final class ClusterDiagnostics {
 
     private void checkReachability() {
         for (MemberStatus member : members) {
-            if (!member.isReachable() && !member.isListedMember()) {
+            if (member.failure().endsWith("no leader")) {
+                addFinding(
+                        member.name() + " is running, but has no leader and cannot check your credentials without one",
+                        "its log names the members that it cannot reach");
+            } else if (!member.isReachable() && !member.isListedMember()) {
                 addFinding(
                         member.endpoint() + " is unreachable: " + member.failure(),
                         "start the member or check its log; if it is running, check that --endpoints has its"
@@ -117,16 +136,24 @@ public final class ClusterDiagnostics {
         long up = reachableVoters().size();
         long needed = quorum();
         List<String> inRepair = votersInRepair(states);
-        if (up < needed && up > 0 && inRepair.size() == up) {
+        // A member that has a leader shows that the unreachable ones may be unreachable only from here.
+        boolean lacksQuorum =
+                up < needed && without.size() == reachableMembers().size();
+        if (lacksQuorum && up > 0 && inRepair.size() == up) {
             // Such a member may not know the others' addresses, and is no survivor to recover from.
             addFinding(
                     "There is no leader, and only members in repair mode are reachable: " + String.join(", ", inRepair),
                     "start the other members with their data; if they are running, ask one of them");
-        } else if (up < needed) {
+        } else if (lacksQuorum && isViewOfMember) {
+            addFinding(
+                    "This member has no leader: " + up + " of " + voters
+                            + " voting members are reachable from it, and the quorum is " + needed,
+                    "it may be cut off while the others work: run 'kvctl explain', which asks every member");
+        } else if (lacksQuorum) {
             addFinding(
                     "There is no leader, so writes fail: " + up + " of " + voters
                             + " voting members are reachable, and the quorum is " + needed,
-                    "restart the unreachable members; if a majority is permanently lost, recover from one"
+                    "start the unreachable members, or repair the network; only if a majority is permanently lost, recover from one"
                             + " surviving member with 'force-new-cluster'");
         } else if (!without.isEmpty() && hasSeveralClusterIds()) {
             addFinding(
@@ -193,10 +220,7 @@ public final class ClusterDiagnostics {
                 .distinct()
                 .toList();
         if (errors.stream().anyMatch(error -> error.contains("NOSPACE"))) {
-            addFinding(
-                    "The store has reached its quota, so puts are rejected (alarm NOSPACE)",
-                    "free space with 'kvctl compaction REV' and 'kvctl defrag', or increase"
-                            + " --quota-backend-bytes; then run 'kvctl alarm disarm'");
+            addFinding("The store has reached its quota, so puts are rejected (alarm NOSPACE)", FREE_SPACE);
         }
         Predicate<String> namesMember = error -> error.matches(".*memberID:[1-9].*");
         if (errors.stream().anyMatch(error -> error.contains("CORRUPT") && !namesMember.test(error))) {
@@ -264,8 +288,7 @@ public final class ClusterDiagnostics {
                 addFinding(
                         "The store of " + member.name() + " uses " + ByteSizes.format(size) + " of its quota of "
                                 + ByteSizes.format(quota),
-                        "compact the history before puts are rejected: run 'kvctl compaction REV', or set"
-                                + " --auto-compaction-retention");
+                        FREE_SPACE);
             }
         }
     }

@@ -26,7 +26,7 @@ function colourOf(place, name) {
 /** What is known of the last hour, by member; each look asks only for what is new. */
 async function look(known) {
   const last = Math.max(0, ...known.map(({ seconds }) => seconds.at(-1) ?? 0));
-  const { members } = await json('GET', `/cluster/v1/hour?after=${Math.max(0, last - HOUR_SECONDS / 60)}`);
+  const { members } = await json('GET', `/cluster/v1/hour?stale&after=${Math.max(0, last - HOUR_SECONDS / 60)}`);
   return members.toSorted((a, b) => a.name.localeCompare(b.name)).map((member) => {
     const before = known.find(({ id }) => id === member.id);
     const seconds = [...before?.seconds ?? []];

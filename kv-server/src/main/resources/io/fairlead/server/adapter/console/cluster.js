@@ -61,7 +61,7 @@ function Member({ member, leader, ask }) {
 
 /** Root sees the slow requests of all users, and other users see their own. */
 function SlowCalls() {
-  const { data, reload } = useData(async () => (await json('GET', '/cluster/v1/slow-calls')).calls, []);
+  const { data, reload } = useData(async () => (await json('GET', '/cluster/v1/slow-calls?stale')).calls, []);
   useEvery(SLOW_PERIOD_MILLIS, reload);
   return data && html`<${Card} title=${t('Slow requests')}>
     <${Table} headings=${[t('Time'), t('Duration'), t('Cause'), t('Request'), t('Client'), t('Member')]}

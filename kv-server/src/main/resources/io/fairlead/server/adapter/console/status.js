@@ -65,7 +65,7 @@ function ClusterBanner({ cluster: { data, problem, reload }, identity }) {
   const holds = (brake.namespaces?.length ? brake.namespaces : [brake]).filter(({ held }) => held > 0);
   const lost = members.filter(({ answers, name }) => !answers && name).map(nameOf).join(', ');
   return html`
-    ${!leader && line('bad', t('No quorum: this member has no leader. Changes fail, and what you see may be out of date.'))}
+    ${!leader && line('bad', t('This member has no leader. Changes here fail, and what you see may be out of date. Other members may still work.'))}
     ${lost && line(leader ? 'some' : 'bad', t('Unreachable members: {0}.', lost))}
     ${alarms.map((alarm) => line('bad', alarmText(alarm)))}
     ${holds.map(({ namespace, held, of }) => line('some',

@@ -2011,6 +2011,7 @@ paths:
       description: Each member takes a sample every 5 seconds and keeps the last hour in memory.
       parameters:
         - $ref: '#/components/parameters/afterSecond'
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: The write rate, disk sync times, apply lag and store size of each member.
@@ -2028,6 +2029,8 @@ paths:
       description: >-
         Lists the recent slow requests of all members. A user without the `root` role sees only its own
         requests, and an anonymous caller sees none.
+      parameters:
+        - $ref: '#/components/parameters/stale'
       responses:
         '200':
           description: Recent slow requests.

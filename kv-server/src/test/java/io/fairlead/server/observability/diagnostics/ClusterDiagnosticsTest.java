@@ -122,6 +122,18 @@ class ClusterDiagnosticsTest {
     }
 
     @Test
+    void quorum_loss_is_not_concluded_from_a_partial_view() {
+        assertThat(explain(List.of(reachableMember("a", 1), unreachableMember("b"), unreachableMember("c"))))
+                .doesNotContain("no leader", "force-new-cluster");
+
+        JsonNode none = MissingNode.getInstance();
+        List<MemberStatus> cutOff = List.of(reachableMember("a", 0), unreachableMember("b"), unreachableMember("c"));
+        assertThat(ClusterDiagnostics.diagnoseAsMember(cutOff, none, none, none).toString())
+                .contains("may be cut off")
+                .doesNotContain("force-new-cluster");
+    }
+
+    @Test
     void replacing_a_member_is_suggested_only_with_a_leader_and_a_quorum() {
         assertThat(explain(List.of(reachableMember("a", 1), reachableMember("b", 1), unreachableMember("c"))))
                 .contains("member replace c");
