@@ -1,6 +1,7 @@
 package io.fairlead.cli.backup;
 
 import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.cli.kvctl.file.FileOwner;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.server.RestoredCluster;
 import io.fairlead.server.StartException;
@@ -59,6 +60,10 @@ public final class BackupTool {
         });
     }
 
+    private void warn(String message) {
+        Objects.requireNonNull(spec).commandLine().getErr().println(message);
+    }
+
     private PrintWriter out() {
         return Objects.requireNonNull(spec).commandLine().getOut();
     }
@@ -103,6 +108,7 @@ public final class BackupTool {
         if (Files.exists(to)) {
             throw new IOException(to + " already exists: specify a new file");
         }
+        FileOwner owner = FileOwner.of(to);
         try (InputStream in = from.equals(BackupStreams.STANDARD) ? System.in : Files.newInputStream(from)) {
             Path draft = BackupStreams.receive(
                     in, Files.createDirectories(to.toAbsolutePath().resolveSibling(".")));
@@ -111,6 +117,7 @@ public final class BackupTool {
                 channel.force(true);
             }
             Files.move(draft, to);
+            owner.applyTo(to, this::warn);
         }
     }
 
@@ -142,8 +149,10 @@ public final class BackupTool {
             @Mixin RestoreOptions restoreOptions)
             throws IOException {
         Path file = BackupStreams.fileOrInput(source, System.in);
+        FileOwner owner = FileOwner.of(directory);
         List<Path> dataDirectories = RestoredCluster.restore(
                 file, restoreOptions.toRestoreParameters(file), initialCluster, token, directory);
+        dataDirectories.forEach(data -> owner.applyTo(data, this::warn));
         dataDirectories.forEach(data -> out().println("created " + data));
         out().println("Copy each directory to its member's machine, and start the member with it as --data-dir.");
         out().flush();

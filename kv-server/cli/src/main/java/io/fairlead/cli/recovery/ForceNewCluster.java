@@ -1,5 +1,6 @@
 package io.fairlead.cli.recovery;
 
+import io.fairlead.cli.kvctl.file.FileOwner;
 import io.fairlead.kv.maintenance.RecoveryMarkers;
 import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.RecoveryPlan;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -107,6 +109,7 @@ public final class ForceNewCluster implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
+        PrintWriter err = spec.commandLine().getErr();
         Path data = Objects.requireNonNull(directory);
         if (report) {
             out.print(Survivor.read(data).format());
@@ -117,6 +120,9 @@ public final class ForceNewCluster implements Callable<Integer> {
         for (Path other : others) {
             compared.add(readSurvivor(other));
         }
+        // Not the owner of the directory, which can be root's mount point.
+        Path member = data.resolve("member");
+        FileOwner owner = FileOwner.of(member);
         try (DisasterRecovery recovery = DisasterRecovery.open(data)) {
             Survivor survivor = recovery.survivor();
             RecoveryPlan plan =
@@ -125,6 +131,12 @@ public final class ForceNewCluster implements Callable<Integer> {
             plan.consequences().forEach(line -> out.println("  " + line));
             out.flush();
             return validatePlan(plan) ? recover(recovery, plan, out) : 1;
+        } finally {
+            if (Files.isRegularFile(member)) { // Even a dry run can create the lock file.
+                try (Stream<Path> entries = Files.list(data)) {
+                    entries.forEach(entry -> owner.applyTo(entry, err::println));
+                }
+            }
         }
     }
 
