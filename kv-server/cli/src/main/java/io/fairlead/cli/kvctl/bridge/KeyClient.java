@@ -37,7 +37,6 @@ public record KeyClient(ClusterClient client) {
             if (e instanceof CallException refusal && !refusal.isUnavailableOrTimedOut()) {
                 throw new RejectedException(refusal.reason());
             }
-            client.failOver(); // The client itself stays with a member that only times out.
             throw e;
         }
     }

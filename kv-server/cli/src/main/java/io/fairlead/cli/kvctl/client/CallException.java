@@ -2,11 +2,15 @@ package io.fairlead.cli.kvctl.client;
 
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.rpc.Code;
+import java.util.Collection;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Thrown when a member rejects a call or does not respond to it. */
 public final class CallException extends CommandException {
     private static final long serialVersionUID = 1L;
 
+    private final String summary;
     private final Code status;
     private final String reason;
     private final boolean wasSent;
@@ -18,10 +22,34 @@ public final class CallException extends CommandException {
      * @param wasSent false if the request certainly did not reach the member
      */
     CallException(Endpoint endpoint, Code status, String reason, boolean wasSent) {
-        super(FAILED, reason + " (" + endpoint + ")" + ErrorHints.formatHintSuffix(status, reason));
+        this(FAILED, reason + " (" + endpoint + ")", status, reason, wasSent);
+    }
+
+    private CallException(int exitCode, String summary, Code status, String reason, boolean wasSent) {
+        super(exitCode, summary + ErrorHints.formatHintSuffix(status, reason));
+        this.summary = summary;
         this.status = status;
         this.reason = reason;
         this.wasSent = wasSent;
+    }
+
+    /** Returns this failure of a login as the failure of the request that needed it, which was not sent. */
+    CallException asFailedLogin() {
+        return new CallException(NO_CONNECTION, summary, status, reason, false);
+    }
+
+    /** Returns this failure with a further line for each other one, so that no member stands for the whole cluster. */
+    CallException among(Collection<CallException> all) {
+        String lines = Stream.concat(Stream.of(this), all.stream())
+                .map(one -> one.summary)
+                .distinct()
+                .collect(Collectors.joining("\n  "));
+        return new CallException(exitCode(), lines, status, reason, wasSent);
+    }
+
+    /** Returns whether the member has no leader. Like etcd, it reports that only for a request without an effect. */
+    boolean isNoLeader() {
+        return status == Code.UNAVAILABLE && reason.equals("etcdserver: no leader");
     }
 
     Code status() {
@@ -66,10 +94,10 @@ public final class CallException extends CommandException {
     }
 
     /**
-     * Returns whether the request may be retried at another member: it was never sent, or it is idempotent and the
+     * Returns whether the request may be retried at another member: it has had no effect, or it is idempotent and the
      * member is unavailable.
      */
     public boolean canFailOver(boolean isIdempotent) {
-        return !wasSent || (isIdempotent && status == Code.UNAVAILABLE);
+        return !wasSent || isNoLeader() || (isIdempotent && isUnavailableOrTimedOut());
     }
 }

@@ -7,6 +7,9 @@ import com.google.protobuf.Parser;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.kv.proto.AuthenticateRequest;
 import io.fairlead.kv.proto.AuthenticateResponse;
+import io.fairlead.kv.proto.StatusRequest;
+import io.fairlead.kv.proto.StatusResponse;
+import io.fairlead.server.auth.DiagnosticLogin;
 import io.fairlead.server.rpc.Code;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -22,17 +25,17 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gRPC client for a list of endpoints. It stays with the first member that responds. When that member stops
- * responding, it fails over to the next one, within the command timeout.
+ * A gRPC client for a list of endpoints. It stays with one member until that fails, hangs or loses its leader. The
+ * command timeout applies to each member, so that one that hangs cannot use it up.
  *
  * <p><b>Threads:</b> any except the event loop.
  */
 public final class ClusterClient implements AutoCloseable {
+    private static final String STATUS = "etcdserverpb.Maintenance/Status";
     private static final long FOREVER_NANOS = TimeUnit.DAYS.toNanos(10_000);
 
     /**
@@ -43,7 +46,7 @@ public final class ClusterClient implements AutoCloseable {
     private final Config config;
     private final EventLoopGroup loop = newEventLoop();
     private final Map<Endpoint, MemberConnection> connections = new ConcurrentHashMap<>();
-    private final AtomicInteger preferred = new AtomicInteger();
+    private final Map<Endpoint, Object> connectLocks = new ConcurrentHashMap<>();
     private volatile @Nullable String token;
 
     /**
@@ -52,7 +55,7 @@ public final class ClusterClient implements AutoCloseable {
      * @param user the user's credentials, or null for anonymous access
      * @param apiToken a token to use instead of {@code user}, or null
      * @param dialTimeout the timeout for connecting to one member
-     * @param timeout the timeout for one command
+     * @param timeout the timeout for one request to one member
      * @param keepAliveTime the interval between keepalive pings
      * @param keepAliveTimeout the timeout for the response to a ping
      * @param debugLog receives a debug message for each call
@@ -66,7 +69,32 @@ public final class ClusterClient implements AutoCloseable {
             Duration timeout,
             Duration keepAliveTime,
             Duration keepAliveTimeout,
-            Consumer<String> debugLog) {
+            Consumer<String> debugLog,
+            Failover failover) {
+        /** Creates settings that start with the first endpoint. */
+        public Config(
+                List<Endpoint> endpoints,
+                ClientTlsConfig tls,
+                @Nullable Credentials user,
+                @Nullable String apiToken,
+                Duration dialTimeout,
+                Duration timeout,
+                Duration keepAliveTime,
+                Duration keepAliveTimeout,
+                Consumer<String> debugLog) {
+            this(
+                    endpoints,
+                    tls,
+                    user,
+                    apiToken,
+                    dialTimeout,
+                    timeout,
+                    keepAliveTime,
+                    keepAliveTimeout,
+                    debugLog,
+                    new Failover(endpoints));
+        }
+
         /** Returns the value of the HTTP header {@code Authorization}, if there are credentials. */
         public Optional<String> authorization() {
             return apiToken != null
@@ -80,12 +108,30 @@ public final class ClusterClient implements AutoCloseable {
         /** Returns a copy for other endpoints, with a token or without any credentials. */
         public Config with(List<Endpoint> others, @Nullable String token) {
             return new Config(
-                    others, tls, null, token, dialTimeout, timeout, keepAliveTime, keepAliveTimeout, debugLog);
+                    others,
+                    tls,
+                    null,
+                    token,
+                    dialTimeout,
+                    timeout,
+                    keepAliveTime,
+                    keepAliveTimeout,
+                    debugLog,
+                    others.equals(endpoints) ? failover : new Failover(others));
         }
     }
 
     /** A user name and password. */
-    public record Credentials(String name, String password) {}
+    public record Credentials(String name, String password) {
+        AuthenticateRequest toRequest() {
+            return AuthenticateRequest.newBuilder()
+                    .setName(name)
+                    .setPassword(password)
+                    .build();
+        }
+    }
+
+    private record Call<A>(String method, MessageLite request, Parser<A> parser, long timeoutNanos) {}
 
     public ClusterClient(Config config) {
         this.config = config;
@@ -105,7 +151,7 @@ public final class ClusterClient implements AutoCloseable {
         return call(method, request, parser, config.timeout().toNanos(), true);
     }
 
-    /** Sends a write at most once. Fails over only if the request was not sent. */
+    /** Sends a write at most once. Fails over only if the request has had no effect. */
     public <A> A callAtMostOnce(String method, MessageLite request, Parser<A> parser) {
         return callAtMostOnce(method, request, parser, Duration.ZERO);
     }
@@ -122,67 +168,99 @@ public final class ClusterClient implements AutoCloseable {
         return call(method, request, parser, FOREVER_NANOS, true);
     }
 
-    private <A> A call(String method, MessageLite request, Parser<A> response, long nanos, boolean isIdempotent) {
-        long deadline = System.nanoTime() + nanos;
-        for (int failures = 1; ; failures++) {
-            try {
-                return call(preferredEndpoint(), method, request, response, deadline - System.nanoTime());
-            } catch (CallException e) {
-                if (failures >= endpoints().size()
-                        || !e.canFailOver(isIdempotent)
-                        || deadline - System.nanoTime() <= 0) {
-                    throw e;
-                }
-                failOver();
-            }
-        }
+    private <A> A call(String method, MessageLite request, Parser<A> parser, long nanos, boolean isIdempotent) {
+        Call<A> call = new Call<>(method, request, parser, nanos);
+        return config.failover()
+                .run(isIdempotent, (endpoint, needsLeader) -> callAsUser(endpoint, call, needsLeader, needsLeader));
     }
 
     /** Switches to the next endpoint for subsequent calls. */
     public void failOver() {
-        preferred.getAndIncrement();
-    }
-
-    private Endpoint preferredEndpoint() {
-        return endpoints().get(preferred.get() % endpoints().size());
+        config.failover().preferNext();
     }
 
     /** Sends a request to a specific member, without failover. */
     public <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> parser) {
-        return callMember(endpoint, method, request, parser, config.timeout());
+        return callMember(endpoint, method, request, parser, false);
     }
 
-    /** Sends a request to a specific member with the given timeout, without failover. */
-    <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, Duration timeout) {
-        return call(endpoint, method, request, parser, timeout.toNanos());
+    /** Sends a request to a specific member. With {@code needsLeader}, it fails at once if that member has none. */
+    <A> A callMember(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, boolean needsLeader) {
+        return callAsUser(
+                endpoint, new Call<>(method, request, parser, config.timeout().toNanos()), needsLeader, needsLeader);
     }
 
-    private <A> A call(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, long nanos) {
+    /** Returns the status of a specific member, also if it has no quorum. */
+    public StatusResponse status(Endpoint endpoint) {
+        return callForDiagnosis(endpoint, STATUS, StatusRequest.getDefaultInstance(), StatusResponse.parser());
+    }
+
+    /** Calls a method that accepts a {@link DiagnosticLogin}, and uses that if a login fails for lack of a quorum. */
+    <A> A callForDiagnosis(Endpoint endpoint, String method, MessageLite request, Parser<A> parser) {
+        Call<A> call = new Call<>(method, request, parser, config.timeout().toNanos());
+        try {
+            return callAsUser(endpoint, call, true, false);
+        } catch (CallException e) {
+            Credentials user = config.user();
+            if (user == null || !e.isUnavailableOrTimedOut() || !isConnected(endpoint)) {
+                throw e;
+            }
+            try {
+                return send(
+                        endpoint,
+                        call,
+                        Map.of(DiagnosticLogin.HEADER, DiagnosticLogin.encode(user.toRequest())),
+                        false);
+            } catch (CallException second) {
+                if (!second.needsNewToken()) {
+                    throw second;
+                }
+                // etcd and earlier releases ignore the header, but accept a token from another member.
+                try {
+                    token = config.failover().run(true, (other, needsLeader) -> authenticate(other, user, true));
+                } catch (CallException noLogin) {
+                    throw e;
+                }
+                return callAsUser(endpoint, call, true, false);
+            }
+        }
+    }
+
+    boolean isConnected(Endpoint endpoint) {
+        MemberConnection connection = connections.get(endpoint);
+        return connection != null && connection.isOpen();
+    }
+
+    private <A> A callAsUser(Endpoint endpoint, Call<A> call, boolean loginNeedsLeader, boolean needsLeader) {
         Credentials user = config.user();
         boolean hadToken = token != null;
         try {
-            return callOnce(endpoint, method, request, parser, nanos);
+            return send(endpoint, call, buildAuthMetadata(endpoint, loginNeedsLeader), needsLeader);
         } catch (CallException e) {
             if (user == null || !hadToken || !e.needsNewToken()) {
                 throw e;
             }
             // A long-running command outlives its token. The request was not applied.
-            token = authenticate(endpoint, user);
-            return callOnce(endpoint, method, request, parser, nanos);
+            String renewed = authenticate(endpoint, user, loginNeedsLeader);
+            token = renewed;
+            return send(endpoint, call, Map.of("token", renewed), needsLeader);
         }
     }
 
-    private <A> A callOnce(Endpoint endpoint, String method, MessageLite request, Parser<A> parser, long nanos) {
-        Map<String, String> metadata = buildAuthMetadata(endpoint);
-        long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(nanos));
+    private <A> A send(Endpoint endpoint, Call<A> call, Map<String, String> credentials, boolean needsLeader) {
+        Map<String, String> metadata = new HashMap<>(credentials);
+        long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(call.timeoutNanos));
         if (millis <= LONGEST_TIMEOUT_MILLIS) {
             metadata.put("grpc-timeout", millis + "m");
         }
-        config.debugLog().accept(method + " at " + endpoint);
-        ClientStream<A> stream = getOrOpenConnection(endpoint).startCall(method, parser, metadata);
-        stream.send(request);
+        if (needsLeader) {
+            metadata.put("hasleader", "true");
+        }
+        config.debugLog().accept(call.method + " at " + endpoint);
+        ClientStream<A> stream = getOrOpenConnection(endpoint).startCall(call.method, call.parser, metadata);
+        stream.send(call.request);
         stream.halfClose();
-        A response = stream.awaitNextResponse(nanos);
+        A response = stream.awaitNextResponse(call.timeoutNanos);
         if (response == null) {
             throw new CallException(
                     endpoint,
@@ -194,25 +272,33 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /**
-     * Opens a streaming call at any reachable member. The stream fails instead of stalling if that member loses its
-     * leader.
+     * Opens a streaming call at a member that has a leader. The stream fails instead of stalling if that member loses
+     * it.
      */
     public <A> ClientStream<A> openStream(String method, Parser<A> parser) {
-        for (int failures = 1; ; failures++) {
-            try {
-                return openStream(preferredEndpoint(), method, parser);
-            } catch (CallException e) {
-                if (failures >= endpoints().size() || !e.canFailOver(true)) {
-                    throw e;
-                }
-                failOver();
+        return config.failover().run(true, (endpoint, needsLeader) -> {
+            if (needsLeader && endpoints().size() > 1) {
+                requireLeader(endpoint);
+            }
+            return openStream(endpoint, method, parser);
+        });
+    }
+
+    /** A stream has no timeout, and reports a failure only to its reader, which is too late to choose another member. */
+    private void requireLeader(Endpoint endpoint) {
+        try {
+            var unused =
+                    callMember(endpoint, STATUS, StatusRequest.getDefaultInstance(), StatusResponse.parser(), true);
+        } catch (CallException e) {
+            if (e.isUnavailableOrTimedOut()) {
+                throw e;
             }
         }
     }
 
     /** Opens a streaming call at a specific member, without failover. */
-    <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> parser) {
-        Map<String, String> metadata = buildAuthMetadata(endpoint);
+    public <A> ClientStream<A> openStream(Endpoint endpoint, String method, Parser<A> parser) {
+        Map<String, String> metadata = buildAuthMetadata(endpoint, false);
         // A snapshot must work without a leader, because it is needed to recover from quorum loss.
         if (!method.equals("etcdserverpb.Maintenance/Snapshot")) {
             metadata.put("hasleader", "true");
@@ -221,7 +307,7 @@ public final class ClusterClient implements AutoCloseable {
         return getOrOpenConnection(endpoint).startCall(method, parser, metadata);
     }
 
-    private Map<String, String> buildAuthMetadata(Endpoint endpoint) {
+    private Map<String, String> buildAuthMetadata(Endpoint endpoint, boolean needsLeader) {
         Map<String, String> metadata = new HashMap<>();
         Credentials user = config.user();
         String apiToken = config.apiToken();
@@ -229,7 +315,7 @@ public final class ClusterClient implements AutoCloseable {
             metadata.put("token", apiToken);
         } else if (user != null) {
             if (token == null) {
-                token = authenticate(endpoint, user);
+                token = authenticate(endpoint, user, needsLeader);
             }
             metadata.put("token", token);
         }
@@ -237,32 +323,35 @@ public final class ClusterClient implements AutoCloseable {
     }
 
     /** Authenticates at one member, and returns a token that is valid at all members. */
-    private String authenticate(Endpoint endpoint, Credentials user) {
-        ClientStream<AuthenticateResponse> call = getOrOpenConnection(endpoint)
-                .startCall("etcdserverpb.Auth/Authenticate", AuthenticateResponse.parser(), Map.of());
-        call.send(AuthenticateRequest.newBuilder()
-                .setName(user.name())
-                .setPassword(user.password())
-                .build());
-        call.halfClose();
+    private String authenticate(Endpoint endpoint, Credentials user, boolean needsLeader) {
+        var unused = getOrOpenConnection(endpoint); // A failure to connect has another exit code than a failed login.
+        Call<AuthenticateResponse> call = new Call<>(
+                "etcdserverpb.Auth/Authenticate",
+                user.toRequest(),
+                AuthenticateResponse.parser(),
+                config.timeout().toNanos());
         try {
-            AuthenticateResponse response =
-                    call.awaitNextResponse(config.timeout().toNanos());
-            return response == null ? "" : response.getToken();
+            return send(endpoint, call, Map.of(), needsLeader).getToken();
         } catch (CallException e) {
             if (e.reason().contains("authentication is not enabled")) {
                 return "";
             }
-            throw new CommandException(CommandException.NO_CONNECTION, Objects.requireNonNull(e.getMessage()));
+            throw e.isUnavailableOrTimedOut()
+                    ? e.asFailedLogin()
+                    : new CommandException(CommandException.NO_CONNECTION, Objects.requireNonNull(e.getMessage()));
         }
     }
 
     private MemberConnection getOrOpenConnection(Endpoint endpoint) {
-        return connections.compute(
-                endpoint,
-                (same, connection) -> connection != null && connection.isOpen()
-                        ? connection
-                        : MemberConnection.open(loop, endpoint, config.tls().sslContextFor(endpoint), config));
+        // Not Map.compute, in which a member that hangs would also block the endpoints in the same bin.
+        synchronized (connectLocks.computeIfAbsent(endpoint, any -> new Object())) {
+            MemberConnection connection = connections.get(endpoint);
+            if (connection == null || !connection.isOpen()) {
+                connection = MemberConnection.open(loop, endpoint, config.tls().sslContextFor(endpoint), config);
+                connections.put(endpoint, connection);
+            }
+            return connection;
+        }
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.fairlead.cli.kvctl.client;
 
+import io.fairlead.server.observability.diagnostics.ClusterDiagnostics;
 import io.fairlead.server.rpc.Code;
 
 /** Suggests remedies for common errors. */
@@ -49,11 +50,10 @@ public final class ErrorHints {
             return "an API token may be wrong, expired or revoked; with --user, run the command again; with single sign-on, run 'kvctl login'";
         }
         if (reason.contains("no leader") || reason.contains("request timed out")) {
-            return "the cluster may have lost its quorum: run 'kvctl endpoint status --cluster' to see which"
-                    + " members respond";
+            return "run 'kvctl explain', which asks every member, to see whether the others work";
         }
         if (reason.contains("database space exceeded")) {
-            return "free space with 'kvctl compaction REV' and 'kvctl defrag', then run 'kvctl alarm disarm'";
+            return ClusterDiagnostics.FREE_SPACE;
         }
         if (reason.contains("has been compacted")) {
             return "compaction has removed that revision: use a newer --rev";

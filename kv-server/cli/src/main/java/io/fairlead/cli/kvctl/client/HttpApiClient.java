@@ -27,10 +27,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
@@ -46,6 +52,7 @@ public final class HttpApiClient {
     private static final String JSON = "application/json";
     private static final String EVENTS = "text/event-stream";
     private static final long RETRY_PAUSE_MILLIS = 200;
+    private static final long STREAM_PROBE_SECONDS = 5;
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -69,7 +76,7 @@ public final class HttpApiClient {
 
     /** Returns the JSON response of the first member that serves the path, or empty if none does, as with etcd. */
     public Optional<JsonNode> getJsonIfSupported(String path) {
-        for (Endpoint endpoint : config.endpoints()) {
+        for (Endpoint endpoint : endpoints()) {
             try {
                 HttpResponse<String> response = sendToEndpoint(endpoint, jsonRequest("GET", path, null));
                 if (response.statusCode() == 401 || response.statusCode() == 403) {
@@ -77,6 +84,7 @@ public final class HttpApiClient {
                 }
                 JsonNode page = parseJsonBody(response);
                 if (response.statusCode() == 200 && !page.isMissingNode()) {
+                    config.failover().prefer(endpoint);
                     return Optional.of(page);
                 }
             } catch (IOException e) {
@@ -152,8 +160,8 @@ public final class HttpApiClient {
         BodyHandler<String> handler = info -> info.statusCode() == 200
                 ? BodySubscribers.fromLineSubscriber(events, any -> "", StandardCharsets.UTF_8, null)
                 : BodySubscribers.ofString(StandardCharsets.UTF_8);
-        for (int turn = 0; ; turn = (turn + 1) % config.endpoints().size()) {
-            Endpoint endpoint = config.endpoints().get(turn);
+        for (; ; config.failover().preferNext()) {
+            Endpoint endpoint = endpoints().get(0);
             try {
                 HttpResponse<String> response = sendToEndpoint(
                         endpoint,
@@ -172,6 +180,35 @@ public final class HttpApiClient {
             }
             Sleeps.sleepMillis(RETRY_PAUSE_MILLIS);
         }
+    }
+
+    /**
+     * Returns the endpoints in the order to try them. The first request looks for a healthy member, because one that
+     * hangs or is cut off would hold it for its whole timeout, and leave the outcome of a write unknown.
+     */
+    private List<Endpoint> endpoints() {
+        if (config.failover().isUndecided()) {
+            for (Endpoint endpoint : config.endpoints()) {
+                try {
+                    boolean isHealthy =
+                            !isUnavailable(probe(endpoint, "/health?exclude=NOSPACE", config.dialTimeout()));
+                    config.failover().prefer(endpoint);
+                    if (isHealthy) {
+                        break;
+                    }
+                } catch (IOException e) {
+                    config.debugLog().accept(endpoint + ": " + describeIoFailure(e));
+                }
+            }
+        }
+        return config.failover().order();
+    }
+
+    private HttpResponse<String> probe(Endpoint endpoint, String path, Duration timeout) throws IOException {
+        return sendToEndpoint(
+                endpoint,
+                new Request("GET", path, new byte[0], "", timeout, HttpResponse.BodyHandlers.ofString()),
+                Optional.empty());
     }
 
     private Duration longTimeout() {
@@ -193,10 +230,12 @@ public final class HttpApiClient {
         while (true) {
             CallException unavailable = null;
             CallException unreachable = null;
-            for (Endpoint endpoint : config.endpoints()) {
+            List<CallException> failures = new ArrayList<>();
+            for (Endpoint endpoint : endpoints()) {
                 try {
                     HttpResponse<String> response = sendToEndpoint(endpoint, request);
                     if (response.statusCode() / 100 == 2) {
+                        config.failover().prefer(endpoint);
                         staleSeconds = response.headers().firstValue(StaleParameter.HEADER);
                         return response;
                     }
@@ -205,6 +244,7 @@ public final class HttpApiClient {
                     }
                     hasUnknownOutcome |= response.statusCode() != 503;
                     unavailable = toCallException(endpoint, response);
+                    failures.add(unavailable);
                     if (hasUnknownOutcome && !isRepeatable) {
                         throw unavailable;
                     }
@@ -214,13 +254,15 @@ public final class HttpApiClient {
                             || e instanceof SSLHandshakeException);
                     hasUnknownOutcome |= wasSent;
                     unreachable = new CallException(endpoint, Code.UNAVAILABLE, describeIoFailure(e), wasSent);
+                    failures.add(unreachable);
                     if (wasSent && !isRepeatable) {
                         throw unreachable;
                     }
                 }
             }
             if (unavailable == null || deadline - System.nanoTime() <= 0) {
-                throw unavailable == null ? Objects.requireNonNull(unreachable) : unavailable;
+                throw Objects.requireNonNull(unavailable == null ? unreachable : unavailable)
+                        .among(failures);
             }
             Sleeps.sleepMillis(RETRY_PAUSE_MILLIS);
         }
@@ -292,6 +334,11 @@ public final class HttpApiClient {
     }
 
     private HttpResponse<String> sendToEndpoint(Endpoint endpoint, Request call) throws IOException {
+        return sendToEndpoint(endpoint, call, config.authorization());
+    }
+
+    private HttpResponse<String> sendToEndpoint(Endpoint endpoint, Request call, Optional<String> authorization)
+            throws IOException {
         SslContext tls = config.tls().sslContextFor(endpoint);
         URI address = URI.create(
                 (tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + call.path);
@@ -304,13 +351,34 @@ public final class HttpApiClient {
         if (call.type.equals(EVENTS) || call.type.equals(JSON)) {
             request.header("Accept", call.type);
         }
-        config.authorization().ifPresent(value -> request.header("Authorization", value));
+        authorization.ifPresent(value -> request.header("Authorization", value));
         config.debugLog().accept(call.method + " " + call.path + " at " + endpoint);
         try {
-            return clients.computeIfAbsent(endpoint, any -> newClient(tls)).send(request.build(), call.handler);
+            HttpClient client = clients.computeIfAbsent(endpoint, any -> newClient(tls));
+            return call.type.equals(EVENTS)
+                    ? awaitEndOfStream(endpoint, client.sendAsync(request.build(), call.handler))
+                    : client.send(request.build(), call.handler);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");
+        }
+    }
+
+    /** A stream without events looks like a member that hangs, so the member is probed while the stream is open. */
+    private HttpResponse<String> awaitEndOfStream(Endpoint endpoint, Future<HttpResponse<String>> stream)
+            throws IOException, InterruptedException {
+        try {
+            while (true) {
+                try {
+                    return stream.get(STREAM_PROBE_SECONDS, TimeUnit.SECONDS);
+                } catch (TimeoutException e) {
+                    var unused = probe(endpoint, "/version", config.timeout());
+                }
+            }
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } finally {
+            stream.cancel(true);
         }
     }
 

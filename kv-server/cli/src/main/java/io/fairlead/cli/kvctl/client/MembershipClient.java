@@ -20,12 +20,35 @@ public record MembershipClient(ClusterClient client) {
      */
     private static final Pattern ID = Pattern.compile("[0-9a-f]{13,16}");
 
+    private static final String MEMBER_LIST = "etcdserverpb.Cluster/MemberList";
+    private static final MemberListRequest LINEARIZABLE =
+            MemberListRequest.newBuilder().setLinearizable(true).build();
+
     /** Returns the member list from any reachable member. */
     public MemberListResponse listMembers(boolean linearizable) {
-        return client.callIdempotent(
-                "etcdserverpb.Cluster/MemberList",
-                MemberListRequest.newBuilder().setLinearizable(linearizable).build(),
-                MemberListResponse.parser());
+        return linearizable
+                ? client.callIdempotent(MEMBER_LIST, LINEARIZABLE, MemberListResponse.parser())
+                : client.config().failover().run(true, (endpoint, needsLeader) -> listMembersAt(endpoint));
+    }
+
+    /** Returns a member's own list, which needs no quorum. */
+    MemberListResponse listMembersAt(Endpoint endpoint) {
+        return client.callForDiagnosis(
+                endpoint, MEMBER_LIST, MemberListRequest.getDefaultInstance(), MemberListResponse.parser());
+    }
+
+    /** Returns the current list, or a member's own if there is no quorum. */
+    private MemberListResponse listKnownMembers() {
+        return client.config().failover().run(true, (endpoint, needsLeader) -> {
+            try {
+                return client.callMember(endpoint, MEMBER_LIST, LINEARIZABLE, MemberListResponse.parser(), true);
+            } catch (CallException e) {
+                if ((needsLeader && e.isNoLeader()) || !e.isUnavailableOrTimedOut() || !client.isConnected(endpoint)) {
+                    throw e;
+                }
+                return listMembersAt(endpoint);
+            }
+        });
     }
 
     /**
@@ -36,7 +59,7 @@ public record MembershipClient(ClusterClient client) {
             return client.endpoints();
         }
         List<Endpoint> all = new ArrayList<>();
-        for (Member member : listMembers(true).getMembersList()) {
+        for (Member member : listKnownMembers().getMembersList()) {
             member.getClientURLsList().forEach(url -> all.add(Endpoint.parse(url)));
         }
         return all;

@@ -30,8 +30,9 @@ public final class AlarmCommands {
     }
 
     @Command(
-            description = "Clears all alarms and prints them. Fix their cause first.",
-            footer = {"  kvctl compaction 1000 && kvctl defrag --cluster && kvctl alarm disarm"})
+            description =
+                    "Clears all alarms and prints them. Fix their cause first. The alarm of a full store clears by itself.",
+            footer = {"  kvctl alarm disarm"})
     void disarm() {
         AlarmResponse active = sendAlarmRequest(AlarmRequest.getDefaultInstance());
         List<AlarmMember> ended = new ArrayList<>();

@@ -73,7 +73,8 @@ final class ConfigApi {
         JsonNode response = http.sendWithLongTimeout("GET", ROOT + path, new byte[0], true);
         http.staleSeconds()
                 .ifPresent(age -> context.terminal()
-                        .warn("Note: no quorum is reachable; changes of the last " + age + " s may be missing"));
+                        .warn("Note: no quorum is reachable from this member; changes of the last " + age
+                                + " s may be missing"));
         return response;
     }
 

@@ -17,7 +17,6 @@ import io.fairlead.kv.proto.HashKVRequest;
 import io.fairlead.kv.proto.HashKVResponse;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.RangeResponse;
-import io.fairlead.kv.proto.StatusRequest;
 import io.fairlead.kv.proto.StatusResponse;
 import io.fairlead.server.common.ByteSizes;
 import java.time.Duration;
@@ -199,12 +198,8 @@ public final class EndpointCommands {
             description = "Shows each member's version, database size, role, and Raft term and index.",
             footer = {"  kvctl endpoint status --cluster", "  kvctl endpoint status --cluster -w table"})
     int status() {
-        List<EndpointResponse<StatusResponse>> all = queryEndpoints(endpoint -> session.client()
-                .callMember(
-                        endpoint,
-                        "etcdserverpb.Maintenance/Status",
-                        StatusRequest.getDefaultInstance(),
-                        StatusResponse.parser()));
+        List<EndpointResponse<StatusResponse>> all =
+                queryEndpoints(endpoint -> session.client().status(endpoint));
         List<EndpointResponse<StatusResponse>> responses = warnAndDropFailedEndpoints(all, "status");
         session.print(new StatusResult(responses));
         return exitCode(responses, all);

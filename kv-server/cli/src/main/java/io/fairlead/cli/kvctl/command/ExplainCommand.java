@@ -1,8 +1,6 @@
 package io.fairlead.cli.kvctl.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
-import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.common.CommandException;
@@ -35,25 +33,14 @@ public final class ExplainCommand implements Callable<Integer> {
     public Integer call() {
         List<MemberStatus> members = StatusQueries.queryAll(session.client());
         HttpApiClient http = new HttpApiClient(session.client().config());
+        JsonNode state = StatusQueries.fetch(http, "/cluster/v1/members?stale");
         List<ClusterDiagnostics.Finding> findings = ClusterDiagnostics.diagnose(
                 members,
-                fetchJsonOrMissingNode(http, "/cluster/v1/members"),
-                fetchJsonOrMissingNode(http, "/cluster/v1/hour"),
-                fetchJsonOrMissingNode(http, "/cluster/v1/slow-calls"));
+                state,
+                state.isMissingNode() ? state : StatusQueries.fetch(http, "/cluster/v1/hour?stale"),
+                state.isMissingNode() ? state : StatusQueries.fetch(http, "/cluster/v1/slow-calls?stale"));
         session.print(new FindingsResult(members, findings));
         return findings.isEmpty() ? 0 : CommandException.FAILED;
-    }
-
-    /**
-     * Fetches a diagnostic endpoint. Returns a missing node if the request fails, so that the other findings are still
-     * reported.
-     */
-    private static JsonNode fetchJsonOrMissingNode(HttpApiClient http, String path) {
-        try {
-            return http.getJsonIfSupported(path).orElse(MissingNode.getInstance());
-        } catch (CallException e) {
-            return MissingNode.getInstance();
-        }
     }
 
     /** The output of {@code kvctl explain}: the problems found, and their remedies. */

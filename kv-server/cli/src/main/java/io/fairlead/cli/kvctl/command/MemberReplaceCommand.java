@@ -12,8 +12,6 @@ import io.fairlead.kv.proto.MemberAddRequest;
 import io.fairlead.kv.proto.MemberAddResponse;
 import io.fairlead.kv.proto.MemberRemoveRequest;
 import io.fairlead.kv.proto.MemberRemoveResponse;
-import io.fairlead.kv.proto.StatusRequest;
-import io.fairlead.kv.proto.StatusResponse;
 import io.fairlead.server.members.NewMemberCheck;
 import java.util.ArrayList;
 import java.util.List;
@@ -113,13 +111,7 @@ public final class MemberReplaceCommand implements Runnable {
 
     private static boolean endpointHasLeader(ClusterClient client, Endpoint endpoint) {
         try {
-            return client.callMember(
-                                    endpoint,
-                                    "etcdserverpb.Maintenance/Status",
-                                    StatusRequest.getDefaultInstance(),
-                                    StatusResponse.parser())
-                            .getLeader()
-                    != 0;
+            return client.status(endpoint).getLeader() != 0;
         } catch (CommandException e) {
             return false;
         }

@@ -7,7 +7,6 @@ import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.CommandResult;
 import io.fairlead.kv.proto.MoveLeaderRequest;
 import io.fairlead.kv.proto.MoveLeaderResponse;
-import io.fairlead.kv.proto.StatusRequest;
 import io.fairlead.kv.proto.StatusResponse;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -55,12 +54,7 @@ public final class MoveLeaderCommand implements Runnable {
     /** Returns the ID of the member at an endpoint if it is the leader, or else 0. */
     private long idIfLeader(Endpoint endpoint) {
         try {
-            StatusResponse status = session.client()
-                    .callMember(
-                            endpoint,
-                            "etcdserverpb.Maintenance/Status",
-                            StatusRequest.getDefaultInstance(),
-                            StatusResponse.parser());
+            StatusResponse status = session.client().status(endpoint);
             return status.getLeader() == status.getHeader().getMemberId() ? status.getLeader() : 0;
         } catch (CallException e) {
             return 0; // Treat an unreachable member as not being the leader.

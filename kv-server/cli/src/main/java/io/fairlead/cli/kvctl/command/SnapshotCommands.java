@@ -2,10 +2,9 @@ package io.fairlead.cli.kvctl.command;
 
 import io.fairlead.cli.backup.BackupStreams;
 import io.fairlead.cli.backup.RestoreOptions;
-import io.fairlead.cli.kvctl.client.ClientStream;
-import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.cli.kvctl.file.FileOwner;
 import io.fairlead.cli.kvctl.file.TempPath;
 import io.fairlead.cli.kvctl.output.CommandResult;
 import io.fairlead.cli.kvctl.output.FieldPrinter;
@@ -16,15 +15,11 @@ import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.kv.BackupStatus;
 import io.fairlead.kv.KvRestore;
 import io.fairlead.kv.backup.BackupLabel;
-import io.fairlead.kv.proto.SnapshotRequest;
-import io.fairlead.kv.proto.SnapshotResponse;
 import io.fairlead.server.RestoredCluster;
 import io.fairlead.server.StartException;
 import io.fairlead.server.common.ByteSizes;
 import io.fairlead.server.tls.NativeCrypto;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,7 +40,7 @@ public final class SnapshotCommands {
     }
 
     @Command(
-            description = "Downloads a snapshot from one member and verifies it.",
+            description = "Downloads a snapshot from the most current healthy member in --endpoints, and verifies it.",
             footer = {"  kvctl snapshot save now.db", "  kvctl --endpoints 10.0.0.1:2379 snapshot save now.db"})
     void save(
             @Parameters(
@@ -54,25 +49,20 @@ public final class SnapshotCommands {
                                     + " goes to standard output and is not verified.")
                     Path file) {
         NativeCrypto.install(); // For TLS, and for the checksum.
-        ClusterClient client = session.client();
-        if (client.endpoints().size() > 1) {
-            throw CommandException.badArguments(
-                    "snapshot must be requested to one selected node, not multiple " + client.endpoints()
-                            + "\n  specify one endpoint: kvctl --endpoints "
-                            + client.endpoints().get(0) + " snapshot save "
-                            + file);
-        }
+        SnapshotDownload download = new SnapshotDownload(session.client(), session.terminal());
         if (file.equals(BackupStreams.STANDARD)) {
-            saveToOutput(client);
+            saveToOutput(download);
             return;
         }
         Path target = file.toAbsolutePath();
         Path unfinished = target.resolveSibling(target.getFileName() + ".part");
         String version;
         try (TempPath draft = new TempPath(unfinished)) {
-            version = download(client, Files.newOutputStream(unfinished));
+            version = download.writeTo(() -> Files.newOutputStream(unfinished), true);
             KvRestore.Content unused = KvRestore.verify(unfinished);
+            FileOwner owner = FileOwner.ofReplaced(target);
             draft.moveTo(target);
+            owner.applyTo(target, session.terminal()::warn);
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "cannot save the snapshot: " + FileErrors.describe(e));
         }
@@ -82,38 +72,17 @@ public final class SnapshotCommands {
         }
     }
 
-    private void saveToOutput(ClusterClient client) {
+    private void saveToOutput(SnapshotDownload download) {
         if (session.terminal().isStdoutTty()) {
             throw CommandException.badArguments(
                     "cannot write a snapshot to a terminal: redirect the output, and run docker or kubectl without -t");
         }
         try {
-            String unused =
-                    download(client, BackupStreams.output(session.terminal().out()));
+            String unused = download.writeTo(
+                    () -> BackupStreams.output(session.terminal().out()), false);
         } catch (IOException e) {
             throw new CommandException(CommandException.FAILED, "cannot save the snapshot: " + FileErrors.describe(e));
         }
-    }
-
-    private String download(ClusterClient client, OutputStream target) throws IOException {
-        String version = "";
-        try (OutputStream out = new BufferedOutputStream(target, 1 << 20);
-                ClientStream<SnapshotResponse> parts =
-                        client.openStream("etcdserverpb.Maintenance/Snapshot", SnapshotResponse.parser())) {
-            parts.send(SnapshotRequest.getDefaultInstance());
-            parts.halfClose();
-            SnapshotResponse part = parts.awaitNextResponse();
-            long total =
-                    part == null ? 0 : part.getRemainingBytes() + part.getBlob().size();
-            try (ProgressBar progress = new ProgressBar(session.terminal(), "snapshot", total)) {
-                for (; part != null; part = parts.awaitNextResponse()) {
-                    version = part.getVersion().isEmpty() ? version : part.getVersion();
-                    part.getBlob().writeTo(out);
-                    progress.update(total - part.getRemainingBytes());
-                }
-            }
-        }
-        return version;
     }
 
     @Command(
@@ -248,6 +217,7 @@ public final class SnapshotCommands {
         Path target = data == null ? Path.of(name + ".fairlead") : data;
         try {
             Path file = BackupStreams.fileOrInput(source, session.terminal().in());
+            FileOwner owner = FileOwner.of(all == null ? target : all);
             List<Path> dataDirectories = List.of(target);
             try (ProgressBar progress = new ProgressBar(session.terminal(), "key changes restored", 0)) {
                 if (all == null) {
@@ -264,6 +234,7 @@ public final class SnapshotCommands {
                             file, restoreOptions.toRestoreParameters(file), cluster, token, all, progress::update);
                 }
             }
+            dataDirectories.forEach(directory -> owner.applyTo(directory, session.terminal()::warn));
             dataDirectories.forEach(directory -> session.terminal().println("created " + directory));
             session.terminal()
                     .println(

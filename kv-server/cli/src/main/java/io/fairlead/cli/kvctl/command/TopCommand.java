@@ -2,7 +2,6 @@ package io.fairlead.cli.kvctl.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.output.Keyboard;
@@ -78,11 +77,15 @@ public final class TopCommand implements Runnable {
     }
 
     private void printStatusTables(Terminal terminal) {
+        List<MemberStatus> members = StatusQueries.queryAll(session.client());
         HttpApiClient http = new HttpApiClient(session.client().config());
-        JsonNode states = fetchJsonOrMissingNode(http, "/cluster/v1/members").path("members");
-        JsonNode hours = fetchJsonOrMissingNode(
-                        http, "/cluster/v1/hour?after=" + (Instant.now().getEpochSecond() - 60))
-                .path("members");
+        JsonNode states = StatusQueries.fetch(http, "/cluster/v1/members?stale").path("members");
+        JsonNode hours = states.isMissingNode()
+                ? states
+                : StatusQueries.fetch(
+                                http,
+                                "/cluster/v1/hour?stale&after=" + (Instant.now().getEpochSecond() - 60))
+                        .path("members");
         Table table = new Table(
                 "member",
                 "role",
@@ -94,18 +97,18 @@ public final class TopCommand implements Runnable {
                 "store",
                 "disk free",
                 "version");
-        for (MemberStatus member : StatusQueries.queryAll(session.client())) {
+        for (MemberStatus member : members) {
             JsonNode state = findMember(states, member.name());
             JsonNode hour = findMember(hours, member.name());
             String longest = formatLatestSample(hour.path("longestSyncMillis"), " ms");
             table.addRow(
                     member.name(),
                     roleLabel(member),
-                    member.isReachable() ? String.format(Locale.ROOT, "%.1f ms", member.millis()) : "",
+                    member.millis() > 0 ? String.format(Locale.ROOT, "%.1f ms", member.millis()) : "",
                     formatLatestSample(hour.path("writes"), ""),
                     formatLatestSample(hour.path("syncMillis"), " ms"),
                     longest,
-                    state.path("lag").asText(),
+                    state.path("behind").asText(),
                     member.isReachable() ? ByteSizes.format(member.status().getDbSize()) : "",
                     state.has("freeBytes")
                             ? ByteSizes.format(state.path("freeBytes").asLong())
@@ -114,7 +117,11 @@ public final class TopCommand implements Runnable {
         }
         table.printAligned(terminal);
         printSlowCalls(
-                terminal, fetchJsonOrMissingNode(http, "/cluster/v1/slow-calls").path("calls"));
+                terminal,
+                states.isMissingNode()
+                        ? states
+                        : StatusQueries.fetch(http, "/cluster/v1/slow-calls?stale")
+                                .path("calls"));
     }
 
     private static String roleLabel(MemberStatus member) {
@@ -122,14 +129,6 @@ public final class TopCommand implements Runnable {
             return "DOWN";
         }
         return member.isLeader() ? "leader" : member.isLearner() ? "learner" : "follower";
-    }
-
-    private static JsonNode fetchJsonOrMissingNode(HttpApiClient http, String path) {
-        try {
-            return http.getJsonIfSupported(path).orElse(MissingNode.getInstance());
-        } catch (CallException e) {
-            return MissingNode.getInstance(); // The user may lack permission for this endpoint.
-        }
     }
 
     private static JsonNode findMember(JsonNode members, String name) {
