@@ -139,6 +139,8 @@ public final class Kvctl {
             Map.entry("b", "bench"),
             Map.entry("lo", "lock"),
             Map.entry("w", "watch"),
+            Map.entry("cluster r", "renew"),
+            Map.entry("cluster re", "renew"),
             Map.entry("config cl", "clone"),
             Map.entry("config de", "delete"),
             Map.entry("config del", "delete"),

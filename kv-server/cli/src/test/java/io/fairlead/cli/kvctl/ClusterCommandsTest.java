@@ -50,6 +50,7 @@ class ClusterCommandsTest {
         "0.0.0.0, invalid host",
         "a 127.0.0.1, loopback",
         "10.0.0.1 fd00::1, IP version",
+        "a --consul-datacenter=a.b, --consul-datacenter",
         "a --days=0, --days",
         "a --peer-port=2379, --peer-port"
     })
@@ -85,6 +86,39 @@ class ClusterCommandsTest {
         Files.write(root().resolve("ca/ca.key"), Files.readAllBytes(root().resolve("ca/peer-ca.key")));
         assertThat(cluster("add c").err()).contains("ca.key is not the key of ca.crt");
         assertThat(root().resolve("hosts").toFile().list()).hasSize(6);
+    }
+
+    @Test
+    void removed_host_is_in_no_list_and_can_be_added_again() throws Exception {
+        succeed(cluster("init a fd00::1"));
+        succeed(shell("echo 'log-level: warn' >>hosts/a/fairlead.yaml"));
+        succeed(cluster("add c"));
+        succeed(cluster("remove FD00:0::1"));
+
+        assertThat(shell("grep -r fd00: hosts prometheus kvctl.env").out()).isEmpty();
+        assertThat(root().resolve("kvctl.env")).content().contains("=https://a:2379,https://c:2379\n", "root:");
+        assertThat(root().resolve("hosts/a/fairlead.yaml"))
+                .content()
+                .contains("\"a=https://a:2380,c=https://c:2380\"\ninitial-cluster-token", "log-level: warn");
+        assertThat(root().resolve("removed-ip6-fd00--1-1/peer.key")).exists();
+        assertThat(cluster("remove b").err()).contains("unknown host 'b'", "[a, c]");
+        succeed(cluster("remove c"));
+        assertThat(cluster("remove a").err()).contains("only host");
+        assertThat(succeed(cluster("add c"))).doesNotContain("fd00");
+        assertThat(succeed(cluster("re"))).contains("renewed-1");
+    }
+
+    @Test
+    void added_member_has_the_datacenter_of_its_cluster() throws Exception {
+        succeed(cluster("init a --consul-datacenter=east"));
+        succeed(cluster("add b"));
+        assertThat(root().resolve("hosts/b/fairlead.yaml")).content().contains("consul-datacenter: \"east\"");
+
+        // An earlier kvctl named none, so its members serve any name.
+        Path settings = root().resolve("cluster.json");
+        Files.writeString(settings, Files.readString(settings).replaceFirst(",\\s*\"datacenter.*", ""));
+        succeed(cluster("add c"));
+        assertThat(root().resolve("hosts/c/fairlead.yaml")).content().doesNotContain("datacenter");
     }
 
     @Test
@@ -137,8 +171,12 @@ class ClusterCommandsTest {
         init(String.join(" ", hosts), FreePort.next(), FreePort.next());
         startMembers(hosts);
         succeed(kvctl("put greeting hello"));
-        succeed(kvctl("snapshot save", root().resolve("saved.db").toString(), "--endpoints=" + firstEndpoint()));
+        succeed(kvctl("snapshot save", root().resolve("saved.db").toString()));
         eventually(() -> succeed(shell("for host in hosts/*; do ls $host/backups/*.db || exit; done")));
+
+        processes.get(0).destroyForcibly().waitFor();
+        processes.get(1).destroyForcibly().waitFor();
+        eventually(() -> assertThat(kvctl("explain").out()).contains("127.0.0.2 is unreachable", "1 of 3 voting"));
 
         // One lost disk, and the peers start later.
         stop();
@@ -162,10 +200,6 @@ class ClusterCommandsTest {
         stop();
         succeed(shell("rm -r hosts/*/data hosts/*/backups"));
         assertRefusal(hosts, "without authentication");
-    }
-
-    private String firstEndpoint() {
-        return environment.getOrDefault("KVCTL_ENDPOINTS", "").split(",", 2)[0];
     }
 
     private void assertRefusal(String[] hosts, String reason) throws Exception {

@@ -3,20 +3,29 @@ package io.fairlead.cli.kvctl.cluster;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.fairlead.cli.kvctl.cluster.CertificateAuthority.Kind;
+import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.file.TempPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The operator's directory with the CAs and a folder for each host. New folders appear complete or not at all. */
 public final class ClusterDirectory {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String SETTINGS = "cluster.json";
+    private static final Pattern INITIAL_CLUSTER = Pattern.compile("(?m)^initial-cluster:.*(\\R[ -].*)*");
+    private static final Pattern ENDPOINTS = Pattern.compile("(?m)(?<=^export KVCTL_ENDPOINTS=)[\\w'\"./:,\\[\\]-]+$");
 
     private final Path root;
     private final ClusterSettings settings;
@@ -123,13 +132,74 @@ public final class ClusterDirectory {
         }
     }
 
-    /** Writes new certificates for all hosts, and returns their directory. */
-    public Path renew(int days) throws IOException {
+    /**
+     * Takes a host out of the other hosts' settings, kvctl.env and the Prometheus targets. Its folder is moved last, so
+     * that an interrupted run can be repeated. It is not deleted, because a trial member has its data there.
+     *
+     * @param warn receives the files that have been edited so that they cannot be updated
+     * @return where the folder is now
+     */
+    public Path remove(String name, Consumer<String> warn) throws IOException {
+        List<Host> remaining = new ArrayList<>(hosts());
+        Host host = remaining.stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> CommandException.badArguments("unknown host '" + name + "': the hosts are "
+                        + remaining.stream().map(Host::address).toList()));
+        remaining.remove(host);
+        if (remaining.isEmpty()) {
+            throw CommandException.badArguments(
+                    "cannot remove " + name + ", which is the only host: add another one first");
+        }
+        String members = Templates.entry("initial-cluster", settings.initialCluster(remaining))
+                .strip();
+        for (Host other : remaining) {
+            for (String file : other.isLoopback() ? List.of("fairlead.yaml", "local.yaml") : List.of("fairlead.yaml")) {
+                replace(folder(other).resolve(file), INITIAL_CLUSTER, any -> members, warn);
+            }
+        }
+        replace(root.resolve("kvctl.env"), ENDPOINTS, urls -> withoutEndpoint(urls, host, remaining), warn);
+        Files.deleteIfExists(scrapeTarget(root, host));
+        return Files.move(folder(host), unusedPath("removed-" + name));
+    }
+
+    /** Keeps the endpoints that the operator has added, such as a load balancer. */
+    private String withoutEndpoint(String word, Host removed, List<Host> remaining) {
+        Set<String> urls =
+                new LinkedHashSet<>(List.of(word.replaceAll("['\"]", "").split(",", -1)));
+        if (urls.removeAll(List.of(removed.url(settings.clientPort()), removed.withPort(settings.clientPort())))) {
+            remaining.stream()
+                    .filter(host -> !urls.contains(host.withPort(settings.clientPort())))
+                    .forEach(host -> urls.add(host.url(settings.clientPort())));
+        }
+        return Templates.shellWord(String.join(",", urls));
+    }
+
+    private static void replace(Path file, Pattern setting, UnaryOperator<String> change, Consumer<String> warn)
+            throws IOException {
+        Matcher found = setting.matcher(Files.exists(file) ? Files.readString(file) : "");
+        if (!found.find()) {
+            warn.accept("Warning: cannot find the list of members in " + file + "; update it yourself");
+            return;
+        }
+        try (TempPath draft = new TempPath(file.resolveSibling(".kvctl-" + UUID.randomUUID()))) {
+            PrivateFiles.write(
+                    draft.path(), found.replaceAll(match -> Matcher.quoteReplacement(change.apply(match.group()))));
+            draft.moveTo(file);
+        }
+    }
+
+    private Path unusedPath(String prefix) {
         int number = 1;
-        while (Files.exists(root.resolve("renewed-" + number))) {
+        while (Files.exists(root.resolve(prefix + "-" + number))) {
             number++;
         }
-        Path target = root.resolve("renewed-" + number);
+        return root.resolve(prefix + "-" + number);
+    }
+
+    /** Writes new certificates for all hosts, and returns their directory. */
+    public Path renew(int days) throws IOException {
+        Path target = unusedPath("renewed");
         try (TempPath draft = PrivateFiles.draftOf(target)) {
             for (Kind kind : Kind.values()) {
                 CertificateAuthority ca = new CertificateAuthority(root.resolve("ca"), kind);

@@ -1,19 +1,33 @@
 package io.fairlead.cli.kvctl.cluster;
 
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.server.adapter.shared.Datacenter;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The settings that all members share, including those that are added later.
  *
  * @param sans additional hosts for the certificates of the client ports
+ * @param datacenter the name for Consul clients; null if an earlier kvctl has set up the cluster without one
  */
-public record ClusterSettings(String token, int clientPort, int peerPort, int metricsPort, List<Host> sans) {
+public record ClusterSettings(
+        String token,
+        int clientPort,
+        int peerPort,
+        int metricsPort,
+        List<Host> sans,
+        @Nullable String datacenter) {
     public ClusterSettings {
         Objects.requireNonNull(token, "token is missing");
         sans = List.copyOf(sans);
+        if (datacenter != null) {
+            Datacenter.problemOf(datacenter).ifPresent(problem -> {
+                throw new CommandException(CommandException.BAD_OPTION, problem);
+            });
+        }
         List<Integer> ports = List.of(clientPort, peerPort, metricsPort);
         // The service may not bind privileged ports.
         if (ports.stream()

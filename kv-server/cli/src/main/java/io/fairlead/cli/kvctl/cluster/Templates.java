@@ -34,9 +34,11 @@ public final class Templates {
      * @param local the folder in which the member runs, or null if it is installed
      */
     static String config(ClusterSettings settings, Host host, List<Host> all, boolean joins, @Nullable Path local) {
+        String datacenter = settings.datacenter();
         String files = local == null ? INSTALLED : local.toString();
         return "# The keys are the options of 'kv-server --help'. Restart the member after a change.\n"
                 + entry("name", host.name())
+                + (datacenter == null ? "" : entry("consul-datacenter", datacenter))
                 + entry("data-dir", local == null ? "/var/lib/fairlead/data" : files + "/data")
                 + entry("backup-dir", local == null ? "/var/backups/fairlead" : files + "/backups")
                 + "backup-interval: 1h\nbackup-keep: 24\n\n"
@@ -62,7 +64,7 @@ public final class Templates {
     }
 
     /** A JSON string is also a YAML string. */
-    private static String entry(String key, String value) {
+    static String entry(String key, String value) {
         return key + ": " + TextNode.valueOf(value) + "\n";
     }
 

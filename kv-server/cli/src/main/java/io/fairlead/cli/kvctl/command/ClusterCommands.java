@@ -6,7 +6,10 @@ import io.fairlead.cli.kvctl.cluster.Host;
 import io.fairlead.cli.kvctl.cluster.Templates;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.cli.kvctl.file.FileOwner;
+import io.fairlead.server.adapter.shared.Datacenter;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
@@ -25,23 +28,26 @@ public final class ClusterCommands {
         this.context = context;
     }
 
-    /** The options of all subcommands. */
-    static final class FileOptions {
+    /** The option of all subcommands. */
+    static class DirectoryOption {
         @Option(
                 names = "--dir",
                 paramLabel = "DIRECTORY",
                 description = "Directory of the cluster's files. Default: fairlead-cluster.")
         Path directory = Path.of("fairlead-cluster");
 
+        Path root() {
+            return directory.toAbsolutePath().normalize();
+        }
+    }
+
+    /** The options of the subcommands that issue certificates. */
+    static final class FileOptions extends DirectoryOption {
         @Option(
                 names = "--days",
                 paramLabel = "DAYS",
                 description = "Validity of the members' certificates. Default: 730.")
         int days = 730;
-
-        Path root() {
-            return directory.toAbsolutePath().normalize();
-        }
     }
 
     @Command(
@@ -77,6 +83,13 @@ public final class ClusterCommands {
                             split = ",",
                             description = "Another name or address that clients connect to, such as a load balancer's.")
                     @Nullable List<String> sans,
+            @Option(
+                            names = "--consul-datacenter",
+                            paramLabel = "NAME",
+                            defaultValue = Datacenter.DEFAULT,
+                            description =
+                                    "Name of the datacenter for Consul clients. Requests for another one fail. Default: dc1.")
+                    String datacenter,
             @Parameters(paramLabel = "HOST", arity = "1..*", description = "The DNS name or IP address of each member.")
                     List<String> names) {
         List<Host> hosts = names.stream().map(Host::parse).toList();
@@ -85,8 +98,9 @@ public final class ClusterCommands {
                 clientPort,
                 peerPort,
                 metricsPort,
-                sans == null ? List.of() : sans.stream().map(Host::parse).toList());
-        run(() -> {
+                sans == null ? List.of() : sans.stream().map(Host::parse).toList(),
+                datacenter);
+        run(files, () -> {
             ClusterDirectory cluster = ClusterDirectory.create(files.root(), settings, hosts, files.days);
             if (hosts.size() < 3) {
                 context.terminal().warn("Warning: fewer than 3 members tolerate no failure.");
@@ -111,7 +125,7 @@ public final class ClusterCommands {
             @Parameters(paramLabel = "HOST", description = "The DNS name or IP address of the new member.")
                     String name) {
         Host host = Host.parse(name);
-        run(() -> {
+        run(files, () -> {
             ClusterDirectory cluster = ClusterDirectory.open(files.root());
             cluster.add(host, files.days);
             String member = host.name() + " --peer-urls "
@@ -121,17 +135,41 @@ public final class ClusterCommands {
             print("  kvctl member replace OLD " + member);
             printStart(cluster, List.of(host));
             print("Copy prometheus/fairlead/targets to Prometheus again, and add the member to kvctl.env.");
-            print(
-                    "Update this line in the other members' settings, without a restart. It applies if they lose their data:");
-            print("  initial-cluster: \"" + cluster.settings().initialCluster(cluster.hosts()) + "\"");
+            printInitialCluster(cluster);
         });
+    }
+
+    @Command(
+            description =
+                    "Takes a host out of the files: the other hosts' initial-cluster, kvctl.env and the Prometheus"
+                            + " targets. Its folder is moved aside. Run 'kvctl member remove' first.",
+            footer = "  kvctl member remove 10.0.0.3 && kvctl cluster remove 10.0.0.3")
+    void remove(
+            @Mixin DirectoryOption files,
+            @Parameters(paramLabel = "HOST", description = "The DNS name or IP address of the member.") String name) {
+        String member = Host.parse(name).name();
+        run(files, () -> {
+            ClusterDirectory cluster = ClusterDirectory.open(files.root());
+            print("Moved the folder to " + cluster.remove(member, context.terminal()::warn)
+                    + ". Its certificates stay valid.");
+            print("If 'kvctl member list' still shows the member, run:");
+            print("  kvctl member remove " + member);
+            print("Load kvctl.env again, and delete fairlead/targets/" + member + ".yml at Prometheus.");
+            printInitialCluster(cluster);
+        });
+    }
+
+    private void printInitialCluster(ClusterDirectory cluster) throws IOException {
+        print(
+                "Update this line in the other members' settings, without a restart. It applies if they lose their data:");
+        print("  initial-cluster: \"" + cluster.settings().initialCluster(cluster.hosts()) + "\"");
     }
 
     @Command(
             description = "Writes new certificates for all members to a new folder.",
             footer = "  kvctl cluster renew --days 365")
     void renew(@Mixin FileOptions files) {
-        run(() -> {
+        run(files, () -> {
             print("Wrote " + ClusterDirectory.open(files.root()).renew(files.days) + ".");
             print("Copy each host's certificates over those in /etc/fairlead/member on that host, and over those in");
             print(files.root().resolve("hosts") + ". The members need no restart.");
@@ -153,13 +191,18 @@ public final class ClusterCommands {
         context.terminal().println(line);
     }
 
-    private void run(FileAction action) {
+    private void run(DirectoryOption files, FileAction action) {
         String format = context.options().outputFormat;
         if (!format.equals("simple")) {
             throw new CommandException(CommandException.BAD_OPTION, format + " not supported as output format");
         }
         try {
+            FileOwner owner = FileOwner.of(files.root());
+            boolean existed = Files.exists(files.root());
             action.run();
+            if (existed) { // A new directory has new keys, which are for its creator only.
+                owner.applyTo(files.root().toRealPath(), context.terminal()::warn);
+            }
         } catch (IOException e) {
             throw new CommandException(
                     CommandException.FAILED, "cannot write the cluster's files: " + FileErrors.describe(e));
