@@ -66,7 +66,7 @@ public record MembershipClient(ClusterClient client) {
     }
 
     /** Queries all endpoints concurrently, so that their timeouts overlap. Returns the results in endpoint order. */
-    public static <T> List<T> queryInParallel(List<Endpoint> endpoints, Function<Endpoint, T> query) {
+    public static <E, T> List<T> queryInParallel(List<E> endpoints, Function<E, T> query) {
         ExecutorService threads = Executors.newCachedThreadPool();
         try {
             return endpoints.stream()

@@ -73,8 +73,19 @@ public final class StatusQueries {
                 .toList();
     }
 
-    /** Returns a diagnostic route's response, or a missing node, so that the rest of a diagnosis is still shown. */
-    public static JsonNode fetch(HttpApiClient http, String path) {
+    /** The responses of the diagnostic routes. One that fails is a missing node, so that the rest is still shown. */
+    public record Details(JsonNode state, JsonNode hour, JsonNode slowCalls) {}
+
+    /** Requests all routes at once, because each waits for the members that hang. */
+    public static Details queryDetails(ClusterClient client, long samplesAfterSecond) {
+        HttpApiClient http = new HttpApiClient(client.config());
+        List<JsonNode> responses = MembershipClient.queryInParallel(
+                List.of("members?stale", "hour?stale&after=" + samplesAfterSecond, "slow-calls?stale"),
+                route -> fetch(http, "/cluster/v1/" + route));
+        return new Details(responses.get(0), responses.get(1), responses.get(2));
+    }
+
+    private static JsonNode fetch(HttpApiClient http, String path) {
         try {
             return http.getJsonIfSupported(path).orElse(MissingNode.getInstance());
         } catch (CallException e) {

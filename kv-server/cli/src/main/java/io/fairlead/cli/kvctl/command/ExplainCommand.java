@@ -1,7 +1,5 @@
 package io.fairlead.cli.kvctl.command;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.output.CommandResult;
@@ -32,13 +30,9 @@ public final class ExplainCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<MemberStatus> members = StatusQueries.queryAll(session.client());
-        HttpApiClient http = new HttpApiClient(session.client().config());
-        JsonNode state = StatusQueries.fetch(http, "/cluster/v1/members?stale");
-        List<ClusterDiagnostics.Finding> findings = ClusterDiagnostics.diagnose(
-                members,
-                state,
-                state.isMissingNode() ? state : StatusQueries.fetch(http, "/cluster/v1/hour?stale"),
-                state.isMissingNode() ? state : StatusQueries.fetch(http, "/cluster/v1/slow-calls?stale"));
+        StatusQueries.Details details = StatusQueries.queryDetails(session.client(), 0);
+        List<ClusterDiagnostics.Finding> findings =
+                ClusterDiagnostics.diagnose(members, details.state(), details.hour(), details.slowCalls());
         session.print(new FindingsResult(members, findings));
         return findings.isEmpty() ? 0 : CommandException.FAILED;
     }

@@ -2,7 +2,6 @@ package io.fairlead.cli.kvctl.command;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.fairlead.cli.kvctl.client.HttpApiClient;
 import io.fairlead.cli.kvctl.client.StatusQueries;
 import io.fairlead.cli.kvctl.output.Keyboard;
 import io.fairlead.cli.kvctl.output.Table;
@@ -78,14 +77,10 @@ public final class TopCommand implements Runnable {
 
     private void printStatusTables(Terminal terminal) {
         List<MemberStatus> members = StatusQueries.queryAll(session.client());
-        HttpApiClient http = new HttpApiClient(session.client().config());
-        JsonNode states = StatusQueries.fetch(http, "/cluster/v1/members?stale").path("members");
-        JsonNode hours = states.isMissingNode()
-                ? states
-                : StatusQueries.fetch(
-                                http,
-                                "/cluster/v1/hour?stale&after=" + (Instant.now().getEpochSecond() - 60))
-                        .path("members");
+        StatusQueries.Details details =
+                StatusQueries.queryDetails(session.client(), Instant.now().getEpochSecond() - 60);
+        JsonNode states = details.state().path("members");
+        JsonNode hours = details.hour().path("members");
         Table table = new Table(
                 "member",
                 "role",
@@ -116,12 +111,7 @@ public final class TopCommand implements Runnable {
                     state.path("version").asText(member.status().getVersion()));
         }
         table.printAligned(terminal);
-        printSlowCalls(
-                terminal,
-                states.isMissingNode()
-                        ? states
-                        : StatusQueries.fetch(http, "/cluster/v1/slow-calls?stale")
-                                .path("calls"));
+        printSlowCalls(terminal, details.slowCalls().path("calls"));
     }
 
     private static String roleLabel(MemberStatus member) {
