@@ -16,17 +16,22 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests kvctl with all endpoints and a password, as in a generated kvctl.env, while members are cut off. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class OutageTest {
     private static final String ROOT = " --user=root:secret";
 
@@ -40,6 +45,7 @@ class OutageTest {
         Path password = Files.writeString(directory.resolve("password"), "secret");
         kv = EmbeddedKv.builder()
                 .members(3)
+                .directory(directory)
                 .options("--bcrypt-cost=4", "--election-timeout=1000", "--initial-root-password-file=" + password)
                 .start();
         first = kv.members().get(0);
@@ -96,6 +102,28 @@ class OutageTest {
         assertThat(statusWithDiagnosticLogin("maintenance/status", "{}")).isEqualTo(200);
         assertThat(statusWithDiagnosticLogin("kv/range", "{\"key\":\"YQ==\",\"serializable\":true}"))
                 .isEqualTo(401);
+    }
+
+    @Test
+    @Order(Integer.MAX_VALUE) // The repair can outlast the test.
+    void member_from_a_disk_snapshot_repairs_itself() throws Exception {
+        Path data = directory.resolve(first.name());
+        Path snapshot = directory.resolve("snapshot");
+        String atFirst = " --endpoints=" + first.endpoint() + ROOT;
+        first.stop();
+        assertThat(CommandRun.runProgram(Map.of(), "", List.of("cp", "-a", data.toString(), snapshot.toString()))
+                        .err())
+                .isEmpty();
+        first.start();
+        succeed("put later value" + atFirst);
+        first.stop();
+        Files.move(data, directory.resolve("lost"));
+        Files.move(snapshot, data);
+
+        first.start();
+
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> kvctl("get later" + atFirst).out().contains("value"));
     }
 
     private int statusWithDiagnosticLogin(String path, String body) throws Exception {
