@@ -1,15 +1,19 @@
 package io.fairlead.kv;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.fairlead.kv.apply.AuthExecutor;
 import io.fairlead.kv.apply.StoreWriter;
+import io.fairlead.kv.backup.ChangeVisitor;
 import io.fairlead.kv.backup.EtcdBuckets;
 import io.fairlead.kv.bolt.BoltFile;
 import io.fairlead.kv.bolt.CorruptFileException;
+import io.fairlead.kv.internal.Internal;
 import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.mvcc.View;
 import io.fairlead.kv.proto.AlarmMember;
 import io.fairlead.kv.proto.AuthState;
+import io.fairlead.kv.proto.KeyValue;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
 import io.fairlead.kv.rocks.Directories;
@@ -23,6 +27,7 @@ import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -111,6 +116,31 @@ public final class KvRestore {
     private static Content verify(Path backup, boolean needsDigest) throws IOException {
         try (RestoreSource source = RestoreSource.open(backup, needsDigest)) {
             return new Content(Math.max(1, source.compactedRevision()), source.newestRevision());
+        }
+    }
+
+    /**
+     * Verifies a backup file, and passes the changes of its keys to a visitor, the oldest first.
+     *
+     * @return the range of revisions in the backup
+     * @throws IOException if the backup is corrupt or cannot be read
+     */
+    @Internal
+    public static Content readChanges(Path file, boolean needsDigest, ChangeVisitor visitor) throws IOException {
+        if (Files.isDirectory(file)) {
+            throw new IOException(file + " is a directory: name a backup file");
+        }
+        try (RestoreSource source = RestoreSource.open(file, needsDigest)) {
+            source.database().visitBucket("key", (revision, keyValue) -> {
+                visitor.visit(
+                        RestoreSource.parseMainRevision(file, revision),
+                        KeyValue.parseFrom(keyValue),
+                        RestoreSource.isDeletion(revision));
+                return true;
+            });
+            return new Content(Math.max(1, source.compactedRevision()), source.newestRevision());
+        } catch (InvalidProtocolBufferException e) {
+            throw new CorruptFileException(file, "a record cannot be read: " + e);
         }
     }
 

@@ -38,6 +38,7 @@ import io.fairlead.cli.kvctl.command.MoveLeaderCommand;
 import io.fairlead.cli.kvctl.command.NamespaceCommands;
 import io.fairlead.cli.kvctl.command.PutCommand;
 import io.fairlead.cli.kvctl.command.QuotaCommands;
+import io.fairlead.cli.kvctl.command.RecoverCommands;
 import io.fairlead.cli.kvctl.command.RoleCommands;
 import io.fairlead.cli.kvctl.command.RollbackCommand;
 import io.fairlead.cli.kvctl.command.ServiceCommands;
@@ -104,6 +105,7 @@ public final class Kvctl {
             "top",
             "bench",
             "snapshot",
+            "recover",
             "hashkv",
             "cluster",
             "member",
@@ -177,6 +179,7 @@ public final class Kvctl {
             case "top" -> new TopCommand(session);
             case "bench" -> new BenchCommand(session);
             case "snapshot" -> new SnapshotCommands(session);
+            case "recover" -> new RecoverCommands(session);
             case "hashkv" -> new HashKvCommand(session);
             case "member" ->
                 new CommandLine(new MemberCommands(session))

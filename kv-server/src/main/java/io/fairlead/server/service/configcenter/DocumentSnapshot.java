@@ -13,6 +13,13 @@ import org.jspecify.annotations.Nullable;
  * @param isMalformed whether there is no document because its record cannot be read
  */
 public record DocumentSnapshot(DocumentId id, @Nullable Document document, long revision, boolean isMalformed) {
+    /** Decodes a store entry, such as one of a backup; empty if its key names no document. */
+    public static Optional<DocumentSnapshot> decode(KeyValue entry) {
+        Document document = DocumentCodec.decodeDocument(entry.getValue());
+        return ConfigKeys.parseDocumentId(entry.getKey())
+                .map(id -> new DocumentSnapshot(id, document, entry.getModRevision(), document == null));
+    }
+
     /** Decodes a store entry without its content; empty if it is malformed. */
     static Optional<DocumentSnapshot> summaryOf(KeyValue entry) {
         return DocumentCodec.readId(entry)

@@ -146,7 +146,7 @@ public record NamespaceStore(Replica replica, ConfigCenter center) {
     }
 
     /** A record must describe the namespace of its key, or it could replace another one in a list. */
-    private static Namespace parse(KeyValue entry) {
+    public static Namespace parse(KeyValue entry) {
         JsonNode json;
         try {
             json = RequestJson.parse(entry.getValue().toByteArray());

@@ -117,7 +117,7 @@ record AppliedRequests(
                 .toList();
     }
 
-    private static ObjectNode toJson(ApplyPlan.Change change) {
+    static ObjectNode toJson(ApplyPlan.Change change) {
         return change.toJson("canary")
                 .put("base", change.base())
                 .put("action", change.fields() == null ? "delete" : "publish");

@@ -245,7 +245,8 @@ public final class ApplyCommand implements Callable<Integer> {
                     plan.report().withArray("changeRequests").add(request.path("id"));
                     api.printIfSimpleFormat(ChangeRequestText.status(request));
                 } else {
-                    JsonNode revision = release(api, batch).path("revision");
+                    JsonNode revision = release(api, namespace(), batch, comment(), !skipsValidation)
+                            .path("revision");
                     plan.report().set("revision", revision);
                     api.printIfSimpleFormat("Changed " + formatDocumentCount(batch.size()) + " in namespace "
                             + namespace() + " at revision " + revision + ".");
@@ -272,14 +273,16 @@ public final class ApplyCommand implements Callable<Integer> {
         return Objects.requireNonNullElse(confirmation.comment, AppliedRequests.DEFAULT_COMMENT);
     }
 
-    private JsonNode release(ConfigApi api, List<ApplyPlan.Change> changes) {
-        ObjectNode body = Json.MAPPER.createObjectNode().put("why", comment());
+    /** Publishes changes atomically, unless one of the documents has changed since it was read. */
+    static JsonNode release(
+            ConfigApi api, String namespace, List<ApplyPlan.Change> changes, String comment, boolean validates) {
+        ObjectNode body = Json.MAPPER.createObjectNode().put("why", comment);
         changes.forEach(change -> body.withArray(change.fields() == null ? "deletions" : "documents")
-                .add(change.toJson("knownCanary").put("namespace", namespace()).put("known", change.base())));
+                .add(change.toJson("knownCanary").put("namespace", namespace).put("known", change.base())));
 
         return api.sendChangeWithoutRetry(
                 "POST",
-                RegistryApi.ROOT + "/releases?validate=" + !skipsValidation,
+                RegistryApi.ROOT + "/releases?validate=" + validates,
                 body.toString().getBytes(StandardCharsets.UTF_8));
     }
 }

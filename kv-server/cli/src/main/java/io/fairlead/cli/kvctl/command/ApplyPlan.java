@@ -200,7 +200,7 @@ final class ApplyPlan {
     }
 
     /** Names the author, so that a hotfix that is not in Git can be noticed before it is replaced. */
-    private static String describeVersion(JsonNode version) {
+    static String describeVersion(JsonNode version) {
         String user = version.path("user").asText();
         String comment = version.path("comment").asText();
         return "version " + version.path("version").asLong() + (user.isEmpty() ? "" : " by " + user)
@@ -236,7 +236,7 @@ final class ApplyPlan {
         return lines.stream().map(ConfigApi::replaceControlCharacters).collect(Collectors.joining("\n"));
     }
 
-    private static String joined(JsonNode value, String separator) {
+    static String joined(JsonNode value, String separator) {
         return value.isArray()
                 ? value.valueStream().map(JsonNode::asText).collect(Collectors.joining(separator))
                 : value.asText();

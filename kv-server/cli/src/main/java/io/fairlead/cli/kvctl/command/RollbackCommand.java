@@ -126,7 +126,7 @@ public final class RollbackCommand implements Runnable {
                 .toList();
     }
 
-    private static boolean isLeaseAlive(ClusterClient client, long lease) {
+    static boolean isLeaseAlive(ClusterClient client, long lease) {
         return client.callIdempotent(
                                 "etcdserverpb.Lease/LeaseTimeToLive",
                                 LeaseTimeToLiveRequest.newBuilder().setID(lease).build(),
@@ -149,15 +149,22 @@ public final class RollbackCommand implements Runnable {
                         .setResult(CompareResult.LESS)
                         .setModRevision(currentRevision + 1));
         for (KeyDifference difference : differences) {
-            KeyValue before = difference.before();
-            txn.addCompare(Compare.newBuilder()
-                    .setKey(difference.key())
-                    .setTarget(CompareTarget.MOD)
-                    .setResult(CompareResult.EQUAL)
-                    .setModRevision(before == null ? 0 : before.getModRevision()));
-            txn.addSuccess(buildRestoreOperation(difference.key(), difference));
+            txn.mergeFrom(buildConditionalChange(difference));
         }
         return txn.build();
+    }
+
+    /** Builds a transaction that gives a key its second state, if it still has the first. */
+    static TxnRequest buildConditionalChange(KeyDifference difference) {
+        KeyValue before = difference.before();
+        return TxnRequest.newBuilder()
+                .addCompare(Compare.newBuilder()
+                        .setKey(difference.key())
+                        .setTarget(CompareTarget.MOD)
+                        .setResult(CompareResult.EQUAL)
+                        .setModRevision(before == null ? 0 : before.getModRevision()))
+                .addSuccess(buildRestoreOperation(difference.key(), difference))
+                .build();
     }
 
     private static RequestOp buildRestoreOperation(ByteString key, KeyDifference difference) {

@@ -1,6 +1,7 @@
 package io.fairlead.cli.kvctl.store;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.cli.kvctl.file.TemporaryIndex;
 import io.fairlead.cli.kvctl.output.Escapes;
 import io.fairlead.cli.kvctl.output.ProgressBar;
 import io.fairlead.cli.kvctl.output.Terminal;

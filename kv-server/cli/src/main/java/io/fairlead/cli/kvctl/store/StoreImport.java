@@ -4,8 +4,10 @@ import com.google.protobuf.ByteString;
 import io.fairlead.cli.kvctl.client.CallException;
 import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.client.RangeIterator;
+import io.fairlead.cli.kvctl.client.RateLimitRetry;
 import io.fairlead.cli.kvctl.client.RequestRange;
 import io.fairlead.cli.kvctl.common.CommandException;
+import io.fairlead.cli.kvctl.file.TemporaryIndex;
 import io.fairlead.cli.kvctl.output.Escapes;
 import io.fairlead.cli.kvctl.output.Terminal;
 import io.fairlead.kv.local.KeyLayout;
@@ -23,7 +25,6 @@ import io.fairlead.kv.remote.StoreWrite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Copies the maps and counters of an embedded store's backup below a key prefix. Until it is complete, the prefix has an
@@ -35,7 +36,6 @@ public final class StoreImport {
 
     private static final int BATCH_KEYS = 128;
     private static final int BATCH_BYTES = 512 << 10;
-    private static final long RATE_LIMIT_PAUSE_NANOS = 200_000_000;
 
     private final ClusterClient client;
     private final KeyLayout.Prefixed layout;
@@ -159,17 +159,8 @@ public final class StoreImport {
 
     /** Waits for a rate limit, because a repeated import would fail at the same batch. */
     private StoreResult send(StoreWrite write) {
-        long deadline = System.nanoTime() + client.config().timeout().toNanos();
-        while (true) {
-            try {
-                return client.callAtMostOnce("fairlead.store.Store/Write", write, StoreResult.parser());
-            } catch (CallException e) {
-                if (!e.isRateLimited() || System.nanoTime() - deadline > 0) {
-                    throw e;
-                }
-                LockSupport.parkNanos(RATE_LIMIT_PAUSE_NANOS);
-            }
-        }
+        return RateLimitRetry.call(
+                () -> client.callAtMostOnce("fairlead.store.Store/Write", write, StoreResult.parser()));
     }
 
     private static RequestOp put(ByteString key, ByteString value, long lease) {

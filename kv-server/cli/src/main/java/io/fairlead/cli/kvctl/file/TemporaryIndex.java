@@ -1,4 +1,4 @@
-package io.fairlead.cli.kvctl.store;
+package io.fairlead.cli.kvctl.file;
 
 import io.fairlead.kv.rocks.Directories;
 import io.fairlead.kv.rocks.NativeLibrary;
@@ -9,10 +9,11 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
 /** A map in a temporary directory, for more keys than fit into the heap. */
-final class TemporaryIndex implements AutoCloseable {
+public final class TemporaryIndex implements AutoCloseable {
     private static final int WRITE_BUFFER_BYTES = 16 << 20;
 
     static {
@@ -28,7 +29,7 @@ final class TemporaryIndex implements AutoCloseable {
     private final Thread onInterrupt = new Thread(this::deleteFiles);
     private final RocksDB database;
 
-    TemporaryIndex() throws IOException {
+    public TemporaryIndex() throws IOException {
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         try {
             database = RocksDB.open(options, directory.toString());
@@ -37,7 +38,7 @@ final class TemporaryIndex implements AutoCloseable {
         }
     }
 
-    void put(byte[] key, byte[] value) throws IOException {
+    public void put(byte[] key, byte[] value) throws IOException {
         try {
             database.put(withoutLog, key, value);
         } catch (RocksDBException e) {
@@ -45,9 +46,34 @@ final class TemporaryIndex implements AutoCloseable {
         }
     }
 
-    byte @Nullable [] get(byte[] key) throws IOException {
+    public byte @Nullable [] get(byte[] key) throws IOException {
         try {
             return database.get(key);
+        } catch (RocksDBException e) {
+            throw describe(e);
+        }
+    }
+
+    public void remove(byte[] key) throws IOException {
+        try {
+            database.delete(withoutLog, key);
+        } catch (RocksDBException e) {
+            throw describe(e);
+        }
+    }
+
+    /** Receives the values of an index. */
+    public interface Visitor {
+        void visit(byte[] value) throws IOException;
+    }
+
+    /** Visits the values in the unsigned order of their keys. */
+    public void forEach(Visitor visitor) throws IOException {
+        try (RocksIterator entries = database.newIterator()) {
+            for (entries.seekToFirst(); entries.isValid(); entries.next()) {
+                visitor.visit(entries.value());
+            }
+            entries.status();
         } catch (RocksDBException e) {
             throw describe(e);
         }
