@@ -173,6 +173,21 @@ class RecoverCommandsTest {
     }
 
     @Test
+    void unusual_names_and_malformed_records_do_not_stop_a_recovery() {
+        auth.sendAsRoot("POST", "/registry/v1/releases", """
+                {"documents": [{"namespace": "odd", "name": "..", "type": "xml", "content": "<a/>"}]}""");
+        publish("a?namespace=odd", "intact");
+        put("@sys/config/odd/doc/G/b", "malformed");
+        root("snapshot save FILE");
+        root("del @sys/config/odd/ --prefix");
+        put("@sys/config/odd/doc/DEFAULT_GROUP/a", "malformed");
+
+        assertThat(root("recover namespace FILE odd --yes")).contains("2 to create, 1 to skip");
+        assertThat(root("config get a -n odd")).isEqualTo("intact");
+        assertThat(root("get @sys/config/odd/doc/DEFAULT_GROUP/..")).contains("\"declaredType\":\"xml\"");
+    }
+
+    @Test
     void protected_namespace_gets_a_change_request() throws IOException {
         publish("a?namespace=team-prod", "old");
         root("snapshot save FILE");

@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -147,9 +148,16 @@ final class DocumentRecovery implements RecoverCommands.Recovery {
     private void compare(RecoveryPlan plan, DocumentId id, Document document, @Nullable JsonNode summary)
             throws IOException {
         DocumentVersion saved = document.current();
+        boolean hasSameText = summary != null && summary.path("md5").asText().equals(saved.md5());
+        // Nacos clients can publish under these names, but no URL path can contain them.
+        boolean isUnreadable = scope.name().isEmpty() && List.of(".", "..").contains(id.name());
+        if (isUnreadable && summary != null && !hasSameText) {
+            plan.show(Outcome.SKIP, id.path(), "a document with this name cannot be compared; delete it first", "");
+            return;
+        }
         // A list omits what the caller may not read, so only a request for the document shows that it is missing.
-        JsonNode present = summary != null && summary.path("md5").asText().equals(saved.md5())
-                ? summary
+        JsonNode present = hasSameText || isUnreadable
+                ? Objects.requireNonNullElse(summary, Json.MAPPER.missingNode())
                 : find("/documents/" + AccessApi.encodePathSegment("document", id.name()) + "?format=json"
                         + queryParameter("namespace", namespace) + queryParameter("group", id.group()));
         boolean exists = !present.isMissingNode();

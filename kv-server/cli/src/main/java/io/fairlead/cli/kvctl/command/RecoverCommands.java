@@ -90,7 +90,8 @@ public final class RecoverCommands {
             footer = {
                 "  kvctl recover namespace backup.db prod --dry-run",
                 "",
-                "Earlier versions, canary releases, service instances, grants and quotas are not recovered."
+                "Earlier versions, canary releases, service instances, grants and quotas are not recovered.",
+                "Neither are the notes use, effect and schema of Nacos."
             })
     void namespace(
             @Mixin Options options,
