@@ -2,7 +2,7 @@
 # Generated from the chart in this directory: helm template fairlead ./fairlead --kube-version 1.25.0
 ---
 # Source: fairlead/templates/disruption-budget.yaml
-# Allows only one member to be evicted at a time, so that the cluster keeps its quorum.
+# Limits how many members are evicted at a time, so that the cluster keeps its quorum.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -30,7 +30,7 @@ metadata:
     app.kubernetes.io/instance: fairlead
     app.kubernetes.io/version: "0.1.0"
   annotations:
-    fairlead.io/pod-checksum: d40b61bf6d8cc8adc6a9a3e5c34b336f740aef08667a9023bb6d82680859be7c
+    fairlead.io/pod-checksum: aa9bcb862982898aa27825fdc88a93d9eaf85ae0934671f23c5cbc7361fcee28
 data:
   replicas: "3"
 
@@ -162,13 +162,13 @@ spec:
           # Allows 10 minutes to start, for a member that opens a large store or waits for the other members.
           startupProbe:
             httpGet: { path: /livez, port: metrics }
-            periodSeconds: 2
             failureThreshold: 300
+            periodSeconds: 2
           livenessProbe:
             httpGet: { path: /livez, port: metrics }
+            failureThreshold: 6
             periodSeconds: 10
             timeoutSeconds: 5
-            failureThreshold: 6
           readinessProbe:
             httpGet: { path: "/readyz", port: metrics }
             periodSeconds: 5

@@ -29,6 +29,10 @@ service: { type: LoadBalancer, port: 443, annotations: { a: true, b: 2381 } }
 networkPolicy: { enabled: true, clients: [{ podSelector: {} }], metrics: [{ namespaceSelector: {} }] }
 podMonitor: { enabled: true, labels: { scrape: true } }
 prometheusRule: { enabled: true }
+startupProbe: { failureThreshold: 900 }
+livenessProbe: { initialDelaySeconds: 7 }
+readinessProbe: { successThreshold: 2 }
+podDisruptionBudget: { maxUnavailable: 0, unhealthyPodEvictionPolicy: AlwaysAllow }
 antiAffinity: required
 zoneSpread: required
 affinity: { nodeAffinity: {} }

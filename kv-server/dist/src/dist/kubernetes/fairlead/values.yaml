@@ -21,6 +21,7 @@ clusterState: new
 
 # Other server options, as environment variables, for example ETCD_QUOTA_BACKEND_BYTES: "8589934592".
 # Ports such as ETCD_NACOS_PORT are added to the Service. Set JVM options with _JAVA_OPTIONS.
+# Set ETCD_CONSUL_DATACENTER in a new cluster, so that Consul requests for another datacenter fail.
 settings: {}
 
 # Names of secrets with tls.crt, tls.key and ca.crt, as cert-manager creates them. Without them, TLS is disabled.
@@ -58,6 +59,7 @@ backup:
   className: ""
 
 # The backup from which a new cluster starts: a path in a claim that all pods can mount, or else an absolute path.
+# Two or more members wait until the file exists, so you can copy a backup to /tmp/restore.db in the running pods.
 restore: { claim: "", file: "" }
 
 # The Service for clients. It also takes type, externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges.
@@ -88,6 +90,14 @@ antiAffinity: preferred
 affinity: {} # a podAntiAffinity here replaces antiAffinity
 zoneSpread: preferred # or required, or none
 topologySpreadConstraints: [] # replaces zoneSpread
+
+# Each takes initialDelaySeconds, periodSeconds, timeoutSeconds, successThreshold and failureThreshold.
+startupProbe: {} # by default, 300 attempts, one every 2 seconds
+livenessProbe: {} # by default, 6 attempts, one every 10 seconds
+readinessProbe: {} # by default, 3 attempts, one every 5 seconds
+
+# A maxUnavailable above 1 must leave a majority. It also takes unhealthyPodEvictionPolicy.
+podDisruptionBudget: { enabled: true, maxUnavailable: 1 }
 
 # How long a terminating pod keeps serving, while it is removed from the Service.
 preStopSeconds: 5

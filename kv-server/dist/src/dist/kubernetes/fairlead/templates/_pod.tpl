@@ -82,17 +82,13 @@ spec:
       # Allows 10 minutes to start, for a member that opens a large store or waits for the other members.
       startupProbe:
         httpGet: { path: /livez, port: metrics }
-        periodSeconds: 2
-        failureThreshold: 300
+        {{- mergeOverwrite (dict "periodSeconds" 2 "failureThreshold" 300) (.Values.startupProbe | default dict) | toYaml | nindent 8 }}
       livenessProbe:
         httpGet: { path: /livez, port: metrics }
-        periodSeconds: 10
-        timeoutSeconds: 5
-        failureThreshold: 6
+        {{- mergeOverwrite (dict "periodSeconds" 10 "timeoutSeconds" 5 "failureThreshold" 6) (.Values.livenessProbe | default dict) | toYaml | nindent 8 }}
       readinessProbe:
         httpGet: { path: "/readyz{{ if include "fairlead.staleReads" . }}?stale{{ end }}", port: metrics }
-        periodSeconds: 5
-        timeoutSeconds: 5
+        {{- mergeOverwrite (dict "periodSeconds" 5 "timeoutSeconds" 5) (.Values.readinessProbe | default dict) | toYaml | nindent 8 }}
       {{- if $delay }}
       # The member keeps serving until the nodes have removed it from the Service.
       lifecycle:

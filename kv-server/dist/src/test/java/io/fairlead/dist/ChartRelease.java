@@ -27,6 +27,12 @@ final class ChartRelease {
 
     /** Installs or upgrades, and waits for all pods. Returns whether the pod template changed, which needs a rolling update. */
     boolean apply(String values) throws Exception {
+        boolean hasChanged = applyWithoutWaiting(values);
+        awaitReady();
+        return hasChanged;
+    }
+
+    boolean applyWithoutWaiting(String values) throws Exception {
         JsonNode before = statefulSet.path("template");
         // Before Kubernetes 1.30, the preStop hook runs in the image.
         String rendered = Commands.run(
@@ -55,7 +61,6 @@ final class ChartRelease {
         while (pods.size() > replicas) {
             delete(pods.size() - 1);
         }
-        awaitReady();
         return !before.equals(statefulSet.path("template"));
     }
 
@@ -126,7 +131,11 @@ final class ChartRelease {
     }
 
     void awaitReady() {
-        for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+        awaitProbes("ready to serve", "startupProbe", "livenessProbe", "readinessProbe");
+    }
+
+    void awaitProbes(String logText, String... probes) {
+        for (String probe : probes) {
             JsonNode request = container().path(probe).required("httpGet");
             JsonNode port = container()
                     .path("ports")
@@ -139,6 +148,7 @@ final class ChartRelease {
                 String url = "http://" + pod.host.address() + ":" + port
                         + request.path("path").asText();
                 pod.awaitProbe(
+                        logText,
                         () -> new ProcessBuilder(Commands.words(network.enter() + "curl -fs -m 5 --noproxy *", url)));
             }
         }

@@ -98,10 +98,13 @@ final class Container {
 
     /** Waits until the probe succeeds. Fails at once if the container exits. */
     void awaitProbe(Callable<ProcessBuilder> probe) {
+        awaitProbe("ready to serve", probe);
+    }
+
+    void awaitProbe(String logText, Callable<ProcessBuilder> probe) {
         Commands.until("the probe of " + host.address(), () -> {
             assertThat(Objects.requireNonNull(process).isAlive()).as(log()).isTrue();
-            return log().contains("ready to serve")
-                    && Commands.attempt(probe.call()).status() == 0;
+            return log().contains(logText) && Commands.attempt(probe.call()).status() == 0;
         });
     }
 

@@ -169,6 +169,27 @@ class ContainersIT {
     }
 
     @Test
+    void chart_is_restored_from_the_backup_volume_of_one_pod() throws Exception {
+        String values = SECURE.replace("backup.claim=backups", "backup.size=1Gi");
+        ChartRelease release = install(values + ",replicas=1");
+        asRoot(release.pod(0), "put greeting hello");
+        release.pod(0).exec(KVCTL + "--user root:secret snapshot save /var/backups/fairlead/now.db");
+        release.loseVolume(0);
+
+        release.applyWithoutWaiting(values + ",replicas=2,restore.file=/tmp/restore.db");
+        release.awaitProbes("waiting to create or join", "startupProbe", "livenessProbe");
+        assertThat(release.pod(0).exec("kv-backup list /var/backups/fairlead")).contains("now.db");
+        Path backup = directory.resolve("backup.db");
+        release.pod(0).execTo("kv-backup copy /var/backups/fairlead/now.db -", backup);
+        for (Container pod : release.pods.values()) {
+            pod.execFrom("kv-backup copy - /tmp/restore.db", backup).successful();
+        }
+
+        release.awaitReady();
+        assertThat(asRoot(release.pod(1), "get greeting")).contains("hello");
+    }
+
+    @Test
     void chart_scales_without_restarting_pods() throws Exception {
         ChartRelease release = install(SECURE + ",replicas=1");
         asRoot(release.pod(0), "put greeting hello");
