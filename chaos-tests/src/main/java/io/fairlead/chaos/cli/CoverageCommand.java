@@ -17,7 +17,28 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** The {@code chaos coverage} command, which reports the lines and branches of the library that simulations execute. */
+/**
+ * The {@code chaos coverage} command, which reports the lines and branches of the library that simulations execute.
+ *
+ * <h2>Code that no seed reaches, and its tests</h2>
+ *
+ * <p>The simulator replaces {@code NioDisk}, {@code ThreadWorker}, {@code SingleThreadWorkers}, {@code SystemClock} and
+ * the shutdown of a whole node (tests of {@code raft-core}, {@code LogKillTest}). Its clock never goes backward
+ * ({@code ReadScenariosTest}). {@code OfflineGroups} and {@code LogInspector} are offline tools, of which
+ * {@code --disasters} reaches the first ({@code RecoveryPlanTest}, {@code LogCorruptionTest}). Only mutants reach
+ * {@code stateDigest} and the messages for violated invariants.
+ *
+ * <p>{@code loss.bit} flips only one bit, so it produces neither files of another log nor a corrupt {@code damage} file
+ * ({@code LogCorruptionTest}, {@code SnapshotCorruptionTest}).
+ *
+ * <p>Seconds of virtual time are too short for 256 follower restarts in a term, 16,384 queued messages, snapshots above
+ * 4 MiB, and the 10 rounds of a learner that never catches up ({@code FollowerCrashLoopTest},
+ * {@code SnapshotTransferTest}, {@code MembershipScenariosTest}).
+ *
+ * <p>A leader offers no snapshot whose last entry is already in the follower's log ({@code SnapshotScenariosTest}), and
+ * a candidate requests no votes before its own is durable ({@code ElectionScenariosTest}). No member has priority 0,
+ * because no leader can be elected if only such a member has all entries ({@code PriorityScenariosTest}).
+ */
 @Command(
         name = "coverage",
         mixinStandardHelpOptions = true,

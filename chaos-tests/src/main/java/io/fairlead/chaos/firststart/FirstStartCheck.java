@@ -16,7 +16,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Explores the models exhaustively, or walks through them at random. */
+/**
+ * Explores the models exhaustively, or walks through them at random.
+ *
+ * <p>There are 13 sets of options, and a random walk has up to 8 faults. No ID may be used twice or discarded after
+ * use, and no second cluster may appear outside the unavoidable cases. The model copies the order of the file
+ * operations, and does not run them.
+ */
 public final class FirstStartCheck {
     private static final List<Model<?>> MODELS = Stream.<Model<?>>concat(
                     ServerModel.all().stream(), StoreModel.all().stream())

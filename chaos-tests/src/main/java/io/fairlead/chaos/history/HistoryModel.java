@@ -9,7 +9,25 @@ import java.io.IOException;
 import java.util.List;
 import java.util.function.Function;
 
-/** The models that a history file can be checked against; docs/testing/histories.md has their formats. */
+/**
+ * The models that a history file can be checked against; docs/testing/histories.md has the file format and
+ * the fields of the first six.
+ *
+ * <p>For {@code sets}, {@code add} has a {@code key} and a unique {@code value}. {@code read} has a {@code key}, and
+ * returns the list of all elements as {@code value}.
+ *
+ * <p>For {@code accounts}, one {@code open} has an object with the balances as {@code value}. {@code transfer} returns
+ * {@code done}, and {@code read} the balances as {@code value}.
+ *
+ * <p>For {@code fences}, {@code acquire} and {@code write} have a {@code key}, and return the caller's {@code fence}.
+ * {@code write} also returns the {@code revision} of the change, and {@code done} (default: true).
+ *
+ * <p>For {@code watches}, {@code put} has a unique {@code value}, and a {@code key} if there are snapshots, and returns
+ * a {@code revision}. {@code watch} has its first revision as {@code from}, and returns {@code events}, a list of
+ * {@code [revision, value]}. With {@code snapshot}, a revision, they are the last change of each key up to it.
+ *
+ * <p>For {@code counter}, which starts at 0, {@code increment} and {@code read} return its {@code value}.
+ */
 public enum HistoryModel {
     /** Independent registers: read, write, compare-and-set. */
     REGISTER,

@@ -38,6 +38,11 @@ import org.jspecify.annotations.Nullable;
  *   <li>O6: a member that has stopped for a conflict keeps its log, and refuses to start again.
  *   <li>O9: no command follows a history ID that a later leader may still remove.
  * </ul>
+ *
+ * <p>Unavoidable damage drops only the checks that cannot hold. With {@code NONE}, these are O1 and O4 on a founder
+ * that is alone again, which must stop when its group calls. {@code QUORUM_LOST} drops O7. {@code SECOND_HISTORY} drops
+ * O1, O3, O5 and O7, and any member may stop. {@code SAME_HISTORY_FORKED} also drops O2 and O4, and O8 if
+ * {@code mayHideFork} is true.
  */
 final class LossTracker {
     /** A member that has received proof of its loss gets this long to record it. */

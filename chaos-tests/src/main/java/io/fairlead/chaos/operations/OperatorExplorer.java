@@ -15,6 +15,9 @@ import java.util.TreeMap;
  * to one member, and is followed by time for an election. The sequences are exhaustive, but each runs with only one
  * order of messages, which the seed chooses.
  *
+ * <p>A group begins as three voters, as one that grows, or from a {@code ClusterSeed}. A move is an operator's fault, a
+ * power loss, a start or an isolation. There are about 5,900 sequences of up to 2 moves, and 150,000 of up to 3.
+ *
  * <p><b>Threads:</b> one.
  */
 public final class OperatorExplorer {

@@ -9,6 +9,13 @@ import java.util.TreeSet;
 /**
  * Checks that each operation of each workload succeeds while there is no fault. A history of failed calls satisfies
  * every safety check. The limits are shares of the calls and not rates, so that a slow machine passes.
+ *
+ * <p>Between faults, a quarter of an operation's calls must succeed, if there are at least 40.
+ *
+ * <p>After the last fault, the clients continue until half of its recent calls, and 20 calls of the workload, have
+ * succeeded; the run fails if that takes more than about 2 minutes. An operation that a healthy cluster refuses, such
+ * as acquiring a held lock, must succeed once. Registry lookups move to the next member after a failure. Most other
+ * clients stay on one member, so that a stale read there is seen.
  */
 final class ProgressChecker {
     /** The number of calls of each workload that must succeed after the last fault. */

@@ -12,6 +12,12 @@ import java.util.Optional;
 /**
  * Starts and kills the processes of a service as an orchestrator does, next to a second service in the same namespace.
  * In most runs, some processes are also cut off from the members at about the same time.
+ *
+ * <p>Three of four seeds run a deployment: rolling, blue-green with up to three generations, a scale-down, a dead host,
+ * reused addresses, or a service that dies. The instances are native, Eureka, Nacos 1, Consul TTL or probed ones. The
+ * simulator knows which processes are alive and which addresses accept connections. It compares that with every
+ * committed state, and with lookups through four protocols. A probe cannot tell which process has an address, so the
+ * addresses of probed instances are not reused.
  */
 final class Deployment {
     static final String NAMESPACE = "apps";

@@ -1,6 +1,19 @@
 package io.fairlead.chaos.registry;
 
-/** The invariants of the registry simulation. A failure report starts with the name and the text of one. */
+/**
+ * The invariants of the registry simulation. A failure report starts with the name and the text of one.
+ *
+ * <p>R3: a dead instance must be removed or marked within its TTL plus 2 s. After a fault, that time starts when the
+ * cluster is stable, plus 1.125 election timeouts.
+ *
+ * <p>R14, at feature level 4: 3 s after its TTL, a dead instance is not offered if half of its service is live, if it
+ * is replaced, or if its address is taken or refuses connections. A later cause takes effect within 3 s.
+ *
+ * <p>R15, at feature level 4: if more than 3 instances are cut off together, or if they accept connections, no lookup
+ * of their service is empty. While less than half of the service is connected, they are all offered. The rule ends with
+ * self-preservation. It does not cover an instance that a newer one may have replaced, or the first 3 probed instances
+ * until the probes of others have failed.
+ */
 enum Rule {
     R0("every response is one that the API documents"),
     R1("a live instance is not removed"),

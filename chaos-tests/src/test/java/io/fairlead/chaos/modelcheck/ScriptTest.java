@@ -14,6 +14,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs scripted scenarios. Each file contains commands, each followed by its expected output.
  * {@code -DupdateScripts=true} rewrites the files with the actual output; review the diff afterwards.
+ *
+ * <p>Each command starts a line, and its expected output follows, indented. Nothing happens without a command;
+ * {@code settle} persists and delivers until nothing changes.
  */
 class ScriptTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/scripts");

@@ -22,7 +22,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests random sequences of operational procedures, such as backup, restore and upgrade, on real processes, while
  * clients write.
- * docs/testing/overview.md lists the system properties.
+ *
+ * <p>The {@code procedures.*} system properties are {@code seeds} (such as {@code 1-15}), {@code steps} (such as
+ * {@code START,RESTORE,LOSE_DISK}), {@code length} (the number of steps), {@code build} (a directory with other jars),
+ * {@code timeout} (seconds per wait) and {@code host} (a local address for the health-checked service).
  */
 @Tag("extended")
 class ProceduresTest {

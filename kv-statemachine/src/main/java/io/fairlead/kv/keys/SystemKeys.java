@@ -4,6 +4,15 @@ package io.fairlead.kv.keys;
  * Declares every key and prefix below {@code @sys/}. They are stored, so none may change. A name that ends in
  * {@code ROOT} groups others; no other entry may be a prefix of another. The classes that use an entry describe its
  * records.
+ *
+ * <p>An instance is JSON at {@code @sys/registry/instances/NAMESPACE/GROUP/SERVICE/ID}. Its top-level fields have the
+ * overrides applied. Its sibling {@code overrides/} outlives the lease, and {@code secrets/} has the headers and bodies
+ * of its checks. {@code timers/} holds the leases of TTL checks, {@code probers/} the probing members, and
+ * {@code dropped/} the members whose heap is too small.
+ *
+ * <p>Under {@code @sys/zookeeper/}, {@code tree/PATH} is a node and {@code children/PATH} is its child count, both as
+ * messages of {@code tree.proto}. {@code sessions/ID} is a session, and {@code owners/ID} lists the users and API
+ * tokens that it has authenticated with.
  */
 public final class SystemKeys {
     public static final String ROOT = "@sys/";

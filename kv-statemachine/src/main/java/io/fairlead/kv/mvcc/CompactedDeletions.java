@@ -21,6 +21,10 @@ import org.rocksdb.RocksIterator;
  * deletion. When there are too many, close neighbors become one span. Members that compact the same history get the
  * same spans.
  *
+ * <p>Each of at most 2,048 spans is stored at {@code deleted/} and its first key, as its last revision (8 bytes) and
+ * the metadata key of its end. Spans are not hashed or backed up. {@code deletions-known} has their compaction progress
+ * (8), and the revision up to which none were recorded (8).
+ *
  * <p><b>Threads:</b> the compactor's; {@link #lastDeletionRevision}, any.
  */
 final class CompactedDeletions {

@@ -13,6 +13,9 @@ import org.rocksdb.Slice;
  * versions of a key form a backward chain. The history index holds only some versions, as entry points into that chain,
  * because indexing all of them would slow down every put.
  *
+ * <p>The index has at least each version that was ended by a deletion, by a value above 8 KiB, or by every eighth put
+ * of the key.
+ *
  * <p><b>Threads:</b> one at a time.
  */
 final class PastVersionReader {

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The store's log position and revisions, written with every batch.
  *
+ * <p>The last byte of the record {@code state} is 1, or 2 until the first command after a restore.
+ *
  * @param appliedIndex the index of the last applied log entry
  * @param appliedTerm that entry's term
  * @param revision the latest revision; 1 in a new store

@@ -16,6 +16,11 @@ import java.util.function.Predicate;
  * Stores users, roles and the authentication status, one record each. They are also kept in memory, because every
  * request needs a permission check.
  *
+ * <p>The keys are {@code auth/state}, which has the token key, {@code auth/user/...}, {@code auth/role/...} and
+ * {@code auth/session/...}. API tokens, anonymous roles and people with single sign-on are users named
+ * {@code token:NAME}, {@code anonymous:PROTOCOL} and {@code oidc:NAME}. A sign-in session is a token record, which is
+ * hashed but not backed up.
+ *
  * <p><b>Threads:</b> the applier thread only.
  */
 @SuppressWarnings("deprecation") // Deprecated only for applications.

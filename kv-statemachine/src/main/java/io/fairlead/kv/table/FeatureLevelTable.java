@@ -11,6 +11,8 @@ import java.nio.charset.StandardCharsets;
 /**
  * Stores the cluster's {@link FeatureLevel}.
  *
+ * <p>The record has 4 bytes, and is absent at level 1.
+ *
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class FeatureLevelTable {

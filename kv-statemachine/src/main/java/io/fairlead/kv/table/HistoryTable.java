@@ -15,6 +15,9 @@ import java.util.List;
 /**
  * Stores the history ID, and how the history began. Earlier releases ignore the record, and no hash includes it.
  *
+ * <p>The record has the ID (8 bytes) and the beginning (1): 1 empty, 2 by a restore or forced recovery, 3 without an
+ * ID. A backup has the ID as {@code fairleadHistoryId} in its bucket {@code meta}; a restore drops it.
+ *
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class HistoryTable {

@@ -14,6 +14,9 @@ import java.util.TreeMap;
 /**
  * Stores the {@link LeaseClock}.
  *
+ * <p>The record has the reading, horizon, term, sequence number and epoch, and then the number and last reading of each
+ * earlier epoch that a lease may depend on, with 8 bytes each. A backup has remaining TTLs instead.
+ *
  * <p><b>Threads:</b> the applier thread only.
  */
 public final class LeaseClockTable {

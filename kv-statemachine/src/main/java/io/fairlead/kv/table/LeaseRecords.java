@@ -12,6 +12,11 @@ import java.util.List;
 
 /**
  * Encodes lease records. A lease ID is stored big-endian with its sign bit flipped, so that records sort in ID order.
+ *
+ * <p>With sizes in bytes, a record has the granted TTL in seconds (8) with its highest bit set, the deadline on the
+ * lease clock in milliseconds (8), the epoch (8), the mode (1: fixed, new or open, from 0), and the owner's name.
+ * Without that bit, the remaining TTL in seconds at clock reading 0 (8) replaces deadline, epoch and mode. If API
+ * tokens hold the lease, {@code FF} and their hashes (32 each) follow.
  */
 final class LeaseRecords {
     static final int ID_BYTES = 8;

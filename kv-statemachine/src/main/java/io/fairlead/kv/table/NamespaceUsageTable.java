@@ -20,6 +20,9 @@ import org.rocksdb.RocksIterator;
  * Stores the usage of each namespace with the data that it describes. Clients choose the namespaces, so only the pending
  * changes are in memory. Counting starts at feature level 3, because an earlier release would not keep the records current.
  *
+ * <p>A record has the numbers of instances and documents, and then the size of each, with 8 bytes each. The store is
+ * counted if the key {@code namespace-usage} is absent. The records are not hashed or backed up.
+ *
  * <p><b>Threads:</b> the applier thread only; any for the static methods.
  */
 public final class NamespaceUsageTable {

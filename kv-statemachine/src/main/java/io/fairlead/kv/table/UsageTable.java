@@ -18,6 +18,8 @@ import java.util.function.Function;
  * stored with the data that it describes. Below that level an earlier release may still change the data, so it is
  * counted when the store opens.
  *
+ * <p>A record has the number of keys and their size, with 8 bytes each.
+ *
  * <p><b>Threads:</b> the applier thread only.
  */
 @SuppressWarnings("deprecation") // Deprecated only for applications.

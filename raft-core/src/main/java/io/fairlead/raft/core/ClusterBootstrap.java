@@ -20,6 +20,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member that was started with different voters does not count for this cluster: two clusters bootstrapped with
  * overlapping members could have two leaders.
+ *
+ * <h2>Safety of the roll call</h2>
+ *
+ * <p>Let m be this member, <em>old m</em> the member before it lost its disk, and t a time between the two rounds. Each
+ * voter other than m ran without a restart from its first reply to its second. Its log was empty at the second reply,
+ * and therefore at t, because a log does not become empty while a process runs. Assume that, at any time, fewer than a
+ * majority have lost data and not yet recovered.
+ *
+ * <p>1. <b>Entries.</b> Nothing was committed before t, because one member of the majority that had the entry would
+ * still have had it at t. No acknowledgment from old m commits anything later. The leader that sent the entry had it
+ * then but not at t, so it no longer leads that term.
+ *
+ * <p>2. <b>Votes of old m for another member.</b> The candidate X was in the vote's term V before m lost its disk. If X
+ * has been running since then, it reported V or a later term, and m cannot vote in V again. If X has lost its disk or
+ * its term, its candidacy has ended.
+ *
+ * <p>3. <b>Votes for old m.</b> If a majority voted for old m in V, one of them reported V or a later term. So m does
+ * not campaign in V, and V gets no second leader. If no majority voted for it, these votes elect no leader.
  */
 final class ClusterBootstrap {
     private final RaftServer server;

@@ -9,6 +9,12 @@ import java.util.TreeMap;
  * node is reachable and has not restarted. Any activity makes it resume its election timer and probe the leader.
  *
  * <p>Quiescence affects only the timing of heartbeats. All rules for votes, commits and reads still apply.
+ *
+ * <p>A follower quiesces only if it is up to date, and receives node heartbeats with the run ID that the leader's
+ * heartbeat names. It then rejects votes as if it had just received a heartbeat.
+ *
+ * <p>A late message can make a follower quiescent after its leader has stepped down. A majority is then awake, and a
+ * vote request wakes the follower. It also checks its leader every 64 to 128 election timeouts.
  */
 final class FollowerQuiescence {
     private final RaftServer server;

@@ -20,6 +20,18 @@ import java.util.TreeMap;
  *
  * <p>The first leader puts a random history ID into the configuration. The ID is <em>confirmed</em> once that entry is
  * committed. Until then a later leader may replace it, so no command may follow it.
+ *
+ * <p>A member stops, and records why in the file {@code conflict}, in each of these cases:
+ *
+ * <ul>
+ *   <li>A majority of its voters has another ID.
+ *   <li>It is the only voter, and is contacted by another history, or by a leader that it has not voted for. The second
+ *       needs no ID, and also finds a disk from before the group grew.
+ *   <li>The leader has another entry in the place of one that this member has committed, and commits it or stays in
+ *       office for six election timeouts.
+ *   <li>It has no leader, and another member leads the term of its last entry than the one that wrote it. The first
+ *       entry of a term names its leader.
+ * </ul>
  */
 final class HistoryGuard {
     private final RaftServer server;

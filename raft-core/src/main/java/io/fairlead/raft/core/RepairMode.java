@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Repair mode, in which a member recovers after it has lost acknowledged entries or a vote. Raft assumes that this
- * never happens (dissertation §3.8); ADR 0008 has the safety argument for this extension.
+ * never happens (dissertation §3.8); ADR 0008 has the reasons for this extension.
  *
  * <p>The member proposes a no-op entry, the <em>marker</em>, with the random ID of its current process run. The marker
  * is newer than anything that the member acknowledged before the loss. Once the marker is committed and durable on this
@@ -19,6 +19,51 @@ import org.jspecify.annotations.Nullable;
  * its term or vote may be lost too, it does not vote, and its responses do not count toward a quorum.
  *
  * <p>Repair ends only when its end is recorded on disk, because other members rely on this one from then on.
+ *
+ * <h2>Safety of the marker</h2>
+ *
+ * <p>Let <em>m</em> be the member, <em>old m</em> the member before the loss, and <em>n</em> its marker. Let <em>T</em>
+ * be the term of the leader that first commits n. Old m took no part in anything that concerns n, and m does not vote
+ * before it has recovered, except for a candidate that has all entries that it may have lost.
+ *
+ * <p>1. <b>Entries, if the vote is known ({@code RESYNCING}).</b> Suppose that entry k was committed with an
+ * acknowledgment from old m in term A. Because m still knows term A, the term of n is at least A. If it is A, the
+ * leader of A appended k before n. If it is later, that leader was elected by the normal Raft rules, and had k before
+ * its first entry. So k precedes n in every log that has n, and m has k once it has n. New acknowledgments from m are
+ * those of an ordinary follower: the entries are on its disk, and its term is not below any in which it voted.
+ *
+ * <p>2. <b>Lost votes ({@code IN_DOUBT}, {@code UNVERIFIED}).</b> Acknowledgments from m do not count, so n is
+ * committed by a majority Q without m. Each member of Q had n on disk while in term T or earlier. Suppose that a vote
+ * of old m helps to elect X in a term V &gt; T. The majority that elects X shares a member s with Q, and s is not m. X
+ * made its request before n existed, so the log named in the request does not contain n.
+ *
+ * <ul>
+ *   <li>If s voted before it had n, it was in term V &gt; T, and could not have acknowledged n in T.
+ *   <li>If s voted after it had n, it rejected the request, unless X's last term was T or later. That requires a leader
+ *       of T or later to have given X entries before n existed. A leader of T appends n after those entries, so s has
+ *       the longer log. A leader of a later term was elected by a majority that includes a member of Q, which could
+ *       then not have acknowledged n in T.
+ * </ul>
+ *
+ * <p>So no vote of old m elects a leader after T, and m may vote again in those terms. It cannot vote again in terms up
+ * to T, because its term is at least T and its vote in its current term is used up. The same argument covers votes that
+ * others gave to old m.
+ *
+ * <p>3. <b>Entries, if votes are lost.</b> Suppose that k was committed with an acknowledgment from old m in term A. A
+ * &gt; T is impossible: the leader of A was elected before the loss by a majority that includes a member of Q, which
+ * would already have been in term A. For A ≤ T, case 1 applies.
+ *
+ * <p>4. <b>Configurations.</b> Each majority above belongs to the configuration in effect. Successive configurations
+ * overlap (dissertation §4.1), and a marker is committed like any other entry.
+ *
+ * <h2>Votes and snapshots during a repair</h2>
+ *
+ * <p>A {@code RESYNCING} member that knows its former last index votes for a candidate whose log is at least as up to
+ * date as that index in the member's current term. With one member dead and one refilling, the third can therefore
+ * still be elected.
+ *
+ * <p>A snapshot is acknowledged only when the log on disk starts after it. If the snapshot is then lost, the log shows
+ * the gap.
  */
 final class RepairMode {
     private final RaftServer server;

@@ -15,6 +15,9 @@ import java.util.zip.CRC32C;
  * u8 | payload}. {@code length} is the length of the payload only. The checksum covers all bytes after the checksum
  * field.
  *
+ * <p>{@code kind} is 0 for a no-op, 1 for a command and 2 for a configuration. In the entries that a leader appends by
+ * itself, {@code sequence} is -1 and {@code source} is its member ID.
+ *
  * <p><b>Threads:</b> immutable after it is {@linkplain #stamp stamped}. Until then, only the proposer may use it.
  */
 public final class Entry {

@@ -17,6 +17,9 @@ import org.slf4j.LoggerFactory;
  * The input queue of a group's loop: messages, callers' requests and reports from other stages, in arrival order. An
  * input that the loop cannot act on yet is queued without waking the loop.
  *
+ * <p>Proposals from completion callbacks stay queued until the applier's batch has all its results, so that they share
+ * one replication round.
+ *
  * <p><b>Threads:</b> any thread may add inputs.
  *
  * <p><b>Memory:</b> at most {@value #MAX_QUEUED_MESSAGES} messages are queued. Further ones are dropped, which Raft

@@ -26,6 +26,15 @@ import org.jspecify.annotations.Nullable;
  * member has applied an entry of a later term. Each attempt has its own sequence number, so a late rejection cannot be
  * mistaken for that of a newer attempt.
  *
+ * <p>Tests cite these rules:
+ *
+ * <ul>
+ *   <li>X-1: A proposal is retried only if its earlier copy can never be applied.
+ *   <li>X-2: A proposal that may have been applied ends with an unknown outcome.
+ *   <li>X-3: The outcomes are committed, not accepted and unknown.
+ *   <li>X-4: A caller gets its own result, after the effect is visible on its member.
+ * </ul>
+ *
  * <p><b>Threads:</b> the loop. Failure callbacks run on the notifier, because they are application code.
  */
 final class ProposalTracker<R> {

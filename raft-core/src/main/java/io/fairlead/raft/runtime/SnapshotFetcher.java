@@ -21,6 +21,11 @@ import org.slf4j.LoggerFactory;
  * stays on disk, so a transfer resumes where it ended, even after a restart. There is no limit on the total duration,
  * only on the time without a response. After a timeout, smaller chunks are requested.
  *
+ * <p>The receiver starts with two small chunks in flight, and increases that to 2 MiB while they arrive in time.
+ *
+ * <p>A download continues from its sender after a leader change. The receiver accepts another offer only when the
+ * download has failed, or has paused for an election timeout plus half of the time that it had run.
+ *
  * <p><b>Threads:</b> the background worker owns all state; calls from other threads are queued for it.
  *
  * <p><b>Memory:</b> up to {@value #OUTSTANDING_CHUNKS} chunks in flight, and at most {@value #MAX_QUEUED} received chunks in

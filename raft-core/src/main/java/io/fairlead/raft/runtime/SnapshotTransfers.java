@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
  * Otherwise, under constant writes, a peer would need another snapshot each time that it has installed one. A transfer
  * ends when the peer has caught up, or has stopped making progress.
  *
+ * <p>The sender keeps both regardless of {@code retainedBytes}. It releases them after one minute without progress, or
+ * 30 minutes if the peer reports that it is busy. Automatic snapshots pause until the peer has installed this one.
+ *
  * <p><b>Threads:</b> the loop.
  */
 final class SnapshotTransfers {

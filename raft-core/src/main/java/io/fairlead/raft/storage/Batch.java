@@ -15,6 +15,20 @@ import org.jspecify.annotations.Nullable;
  * the entries of a write but lose the term or truncation that belongs to them. A batch consists of a 36-byte
  * {@linkplain Header header} and a body; see docs/internals/log-format.md.
  *
+ * <pre>
+ * offset          type  field
+ * 0               u32   Magic FA171EAD
+ * 4               u32   Length of the body
+ * 8               u64   Batch number, consecutive across all segments
+ * 16              u64   Batches up to this number were durable when this batch was written
+ * 24              u32   Flags: 1 reset, 2 truncate, 4 hard state, 8 closing
+ * 28              u32   Checksum of the body
+ * 32              u32   Checksum of bytes 0-31, XOR the salt, XOR the batch's offset in the file
+ * </pre>
+ *
+ * <p>A closing batch is empty, and is written when the log is closed. Everything before it is durable, and nothing
+ * follows it. After the log is reopened, the next batch reuses its number and position.
+ *
  * @param header the batch header
  * @param write the changes that the body encodes
  */

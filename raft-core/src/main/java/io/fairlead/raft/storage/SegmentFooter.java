@@ -11,6 +11,21 @@ import org.jspecify.annotations.Nullable;
  * The footer of a sealed segment, with the end offset of its batches and its sparse index. The index helps to
  * look up single entries. Recovery reads all batches, and needs the footer only to notice a missing newest segment. See docs/internals/log-format.md.
  *
+ * <p>It consists of index marks and a trailer. A mark has an entry's index (u64), its offset (u32) and the end offset
+ * of its batch (u32). The trailer is:
+ *
+ * <pre>
+ * offset          type  field
+ * 0               u64   Magic 464C464F4F544552 ("FLFOOTER")
+ * 8               u64   Number of the last batch
+ * 16, 24          u64   Term and index of the log's last entry when the segment was sealed
+ * 32, 40          u64   First and last entry whose valid version was in this segment at that time. The top bit of the
+ *                       first is set once the next segment exists
+ * 48              u64   End offset of the last batch
+ * 56              u32   Number of marks
+ * 60              u32   Checksum of the marks and the preceding trailer bytes, XOR the salt
+ * </pre>
+ *
  * @param lastBatch the number of the last batch
  * @param last the last entry of the log when the segment was sealed
  * @param end the offset after the last batch

@@ -11,6 +11,22 @@ import org.jspecify.annotations.Nullable;
  * The first 128 bytes of a segment, which are durable before the file gets its final name. See
  * docs/internals/log-format.md.
  *
+ * <pre>
+ * offset          type  field
+ * 0               u64   Magic 464C5345474D4E54 ("FLSEGMNT")
+ * 8               u32   Format, 2
+ * 12              u32   Checksum of bytes 0-11 and 16-127
+ * 16              u64   Sequence, the same as in the file name
+ * 24, 32, 40, 48  u64   Cluster, group, member and incarnation of the owner
+ * 56              u64   Number of the first batch in this segment
+ * 64, 72          u64   Term and index of the log's last entry when the segment was started
+ * 80, 88, 96      u64   Hard state at that time: term, vote (0 for none), commit index
+ * 104             u64   Initial length of the file. A shorter file has been truncated
+ * 112                   Zeros
+ * </pre>
+ *
+ * <p>The <em>salt</em> of the segment is the checksum of bytes 16-55.
+ *
  * @param sequence the segment's number; never reused, or old batches in a recycled file would pass the checksum
  * @param owner the member that owns the log
  * @param firstBatch the number of the first batch in this segment

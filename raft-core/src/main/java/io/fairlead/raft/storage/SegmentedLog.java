@@ -27,6 +27,15 @@ import org.slf4j.LoggerFactory;
  * Opening the log copies and syncs the newest segment, so all recovered entries are durable even if an earlier sync
  * failed.
  *
+ * <p>A write that starts a new 4 KiB block pads it with zeros, so that the file system need not read the block first.
+ * The next batch overwrites the padding.
+ *
+ * <p>When a segment is full, the log writes its footer and syncs. It then writes the next segment's header, syncs it,
+ * renames the file, and syncs the directory. Last, it marks the footer as having a successor, and syncs again.
+ *
+ * <p>Obsolete segments become {@code spare} or are deleted, oldest first, each with a directory sync. An idle log
+ * shrinks an oversized segment by renaming a synced copy over it.
+ *
  * <p><b>Threads:</b> a single writer calls {@link #append}, {@link #sync} and {@link #trim}; other methods may be called concurrently
  * with it.
  */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests the outcomes that are reported for proposals that were not applied (rules X-1 to X-3 in
- * docs/internals/raft.md).
+ * {@link ProposalTracker}).
  */
 class ProposalTrackerTest {
     private static final long SOURCE = 9;

@@ -13,7 +13,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests deduplication, expiry and limits in the session table (rules in docs/internals/raft.md). */
+/** Tests deduplication, expiry and limits in the session table (rules in package-info.java). */
 class SessionMachineTest {
     private static final Answer<Long> EXPIRED = new Answer.Expired<>();
     private static final Answer<Long> DONE = new Answer.Done<>();

@@ -23,7 +23,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests the client side of exactly-once commands (rules in docs/internals/raft.md). */
+/** Tests the client side of exactly-once commands (rules in package-info.java). */
 class SessionTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(24);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(10);

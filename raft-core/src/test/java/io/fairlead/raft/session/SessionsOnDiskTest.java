@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that a persistent state machine recovers the session table together with the effects of the commands (rule X-7
- * in docs/internals/raft.md).
+ * in package-info.java).
  */
 class SessionsOnDiskTest {
     private final LedgerOnDisk.Disk disk = new LedgerOnDisk.Disk();

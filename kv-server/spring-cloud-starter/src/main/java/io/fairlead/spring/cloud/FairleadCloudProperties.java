@@ -19,6 +19,8 @@ import org.springframework.boot.convert.DurationUnit;
 /**
  * The properties below {@code spring.cloud.fairlead}. Only those of the load balancer take effect without a restart.
  *
+ * <p>A {@code loadbalancer.avoid-time} of 0 never avoids an instance.
+ *
  * @param enabled Whether to use Fairlead at all.
  * @param endpoints Client URLs of all members.
  * @param namespace Namespace of this application's services and documents.

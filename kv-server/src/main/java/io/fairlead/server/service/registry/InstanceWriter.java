@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * The write path of all protocols. Changes are computed from this member's store, {@linkplain #prepare prepared}, and
  * become one conditional log entry. If nothing would change, a linearizable read confirms that, and nothing is written.
  *
+ * <p>If the cache lacks the instance, the first attempt assumes that it is new, and reads nothing.
+ *
  * <p><b>Threads:</b> any.
  */
 final class InstanceWriter {
