@@ -116,7 +116,8 @@ nav:
   - Operations:
       - Membership and learners: operations/membership.md
       - Rolling upgrade and rollback: operations/upgrade.md
-      - Backup and disaster recovery: operations/backup.md
+      - Backups: operations/backup.md
+      - Recovery: operations/recovery.md
       - Monitoring and alerts: operations/monitoring.md
       - Webhooks: operations/webhooks.md
       - Tuning and compaction: operations/tuning.md
