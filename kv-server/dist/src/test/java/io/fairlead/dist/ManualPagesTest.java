@@ -21,6 +21,16 @@ class ManualPagesTest {
     private static final Pattern BLOCK = Pattern.compile("(?m)^```(\\w*)\n(.*?)^```", Pattern.DOTALL);
     private static final Pattern LINK = Pattern.compile("\\[[^]\\n]*]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.*)$");
+    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final int MAX_WRITTEN_WORDS = 70_000;
+
+    /** An abbreviated or full hash. It needs a digit and a letter, so that numbers and words do not match. */
+    private static final Pattern COMMIT_HASH =
+            Pattern.compile("(?<![\\w~])(?=[a-f]*\\d)(?=\\d*[a-f])(?:[0-9a-f]{7,12}|[0-9a-f]{40})\\b");
+
+    private static final List<String> GENERATED_SERVER_PAGES =
+            List.of("reference/flags.md", "reference/http-api.md", "reference/limits.md", "reference/metrics.md");
+    private static final List<String> GENERATED_LIBRARY_PAGES = List.of("library/settings.md", "library/metrics.md");
 
     /** Pages whose shell commands are run by {@link ManualsTest}. */
     private static final Set<String> TESTED_PAGES = Set.of(
@@ -98,6 +108,39 @@ class ManualPagesTest {
                     .forEach(target -> broken.add(ROOT.relativize(page) + ": " + target));
         }
         assertThat(broken).isEmpty();
+    }
+
+    /** Counts as {@code wc -w} does, with code and tables, and for both common meanings of "the written manual". */
+    @Test
+    void manual_stays_below_its_word_limit() throws IOException {
+        long inDocs = 0;
+        long withRootPages = 0;
+        for (Path page : listMarkdownPages()) {
+            if (GENERATED_SERVER_PAGES.stream().anyMatch(page::endsWith)) {
+                continue;
+            }
+            long words = WORD.matcher(Files.readString(page)).results().count();
+            if (page.startsWith(ROOT.resolve("docs"))) {
+                inDocs += words;
+            }
+            if (GENERATED_LIBRARY_PAGES.stream().noneMatch(page::endsWith)) {
+                withRootPages += words;
+            }
+        }
+        assertThat(inDocs).as("words in docs, without the appendix").isLessThan(MAX_WRITTEN_WORDS);
+        assertThat(withRootPages).as("words in all pages that are not generated").isLessThan(MAX_WRITTEN_WORDS);
+    }
+
+    @Test
+    void commit_hashes_appear_only_in_the_table_of_builds() throws IOException {
+        List<String> misplaced = new ArrayList<>();
+        for (Path page : listMarkdownPages()) {
+            Files.readAllLines(page).stream()
+                    .filter(line -> !(page.endsWith("reference/versioning.md") && line.startsWith("|")))
+                    .flatMap(line -> COMMIT_HASH.matcher(line).results())
+                    .forEach(hash -> misplaced.add(ROOT.relativize(page) + ": " + hash.group()));
+        }
+        assertThat(misplaced).as("name a build by its feature level").isEmpty();
     }
 
     @Test
