@@ -128,7 +128,9 @@ class ManualPagesTest {
             }
         }
         assertThat(inDocs).as("words in docs, without the appendix").isLessThan(MAX_WRITTEN_WORDS);
-        assertThat(withRootPages).as("words in all pages that are not generated").isLessThan(MAX_WRITTEN_WORDS);
+        assertThat(withRootPages)
+                .as("words in all pages that are not generated")
+                .isLessThan(MAX_WRITTEN_WORDS);
     }
 
     @Test
