@@ -73,6 +73,7 @@ public final class Webhooks {
         client = new ReceiverClient(http, clock);
         dispatcher = new WebhookDispatcher(replica, jobs, new EventCollector(replica, registry, factory), client);
         replica.admission().checkDirectWrites(SystemKeys.WEBHOOKS_ROOT, new OnlyRootWrites());
+        replica.admission().checkDirectWrites(SystemKeys.MIRRORED + "webhooks/", new OnlyRootWrites());
     }
 
     /** {@return the source of the statistics} */
