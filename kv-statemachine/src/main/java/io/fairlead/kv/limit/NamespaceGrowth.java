@@ -2,6 +2,7 @@ package io.fairlead.kv.limit;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.fairlead.kv.internal.Internal;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
 import io.fairlead.kv.proto.PutRequest;
@@ -55,6 +56,7 @@ public final class NamespaceGrowth {
     }
 
     /** Returns whether a write may put a document, or one of its versions, canary releases or change requests. */
+    @Internal
     public static boolean putsDocument(MessageLite write) {
         return puts(write, DefaultLimit.CONFIG_RECORDS);
     }

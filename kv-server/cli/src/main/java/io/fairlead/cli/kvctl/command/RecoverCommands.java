@@ -6,6 +6,7 @@ import io.fairlead.cli.kvctl.client.RequestRange;
 import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.cli.kvctl.file.BackupExtract;
 import io.fairlead.cli.kvctl.file.FileErrors;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.server.service.configcenter.ConfigException;
 import io.fairlead.server.service.configcenter.DocumentId;
 import io.fairlead.server.service.configcenter.DocumentScope;
@@ -109,7 +110,8 @@ public final class RecoverCommands {
                 "  kvctl recover keys backup.db /shop/color",
                 "  kvctl recover keys backup.db /shop/ --prefix --only-missing",
                 "",
-                "The server's keys below @sys/, which include znodes and the flags of Consul keys, are left out."
+                "The server's keys below " + SystemKeys.ROOT
+                        + ", which include znodes and the flags of Consul keys, are left out."
             })
     void keys(
             @Mixin Options options,
