@@ -71,10 +71,6 @@ class MaintenanceServiceTest {
                     PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
             calls.call("etcdserverpb.KV/Put", put, PutResponse.getDefaultInstance());
             int withKey = fetchStoreHash(calls);
-            LeaseGrantRequest grant =
-                    LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build();
-            calls.call("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
-            int withLease = fetchStoreHash(calls);
 
             DefragmentResponse defragmented = calls.call(
                     "etcdserverpb.Maintenance/Defragment",
@@ -82,8 +78,13 @@ class MaintenanceServiceTest {
                     DefragmentResponse.getDefaultInstance());
 
             assertThat(defragmented.hasHeader()).isFalse();
-            assertThat(fetchStoreHash(calls)).isEqualTo(withLease).isNotEqualTo(withKey);
-            assertThat(withKey).isNotEqualTo(empty);
+            assertThat(fetchStoreHash(calls)).isEqualTo(withKey).isNotEqualTo(empty);
+
+            // The lease comes last, because the store records the time that passes while it has one.
+            LeaseGrantRequest grant =
+                    LeaseGrantRequest.newBuilder().setID(7).setTTL(60).build();
+            calls.call("etcdserverpb.Lease/LeaseGrant", grant, LeaseGrantResponse.getDefaultInstance());
+            assertThat(fetchStoreHash(calls)).isNotEqualTo(withKey);
         }
     }
 
