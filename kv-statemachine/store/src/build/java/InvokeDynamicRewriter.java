@@ -228,7 +228,11 @@ public final class InvokeDynamicRewriter {
             code.visitVarInsn(type.getOpcode(Opcodes.ILOAD), local);
         }
         code.visitMethodInsn(
-                Opcodes.INVOKESPECIAL, lambda.name, "<init>", Type.getMethodDescriptor(Type.VOID_TYPE, captured), false);
+                Opcodes.INVOKESPECIAL,
+                lambda.name,
+                "<init>",
+                Type.getMethodDescriptor(Type.VOID_TYPE, captured),
+                false);
         return code.instructions;
     }
 
