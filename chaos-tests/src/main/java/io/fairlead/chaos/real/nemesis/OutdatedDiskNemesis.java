@@ -37,14 +37,12 @@ final class OutdatedDiskNemesis implements Nemesis {
         return cluster.runsOnJvm() ? Optional.empty() : Optional.of("etcd requires such a member to be replaced");
     }
 
-    /** A rolled-back member can form a majority with one that another fault has held back, and nothing prevents that. */
+    /**
+     * With a second fault, a rolled-back member can form a majority with one that also lacks the newer writes, and an
+     * empty one with {@code --initial-cluster-state=existing} exits because no other responds.
+     */
     @Override
     public boolean runsAlone() {
-        return usesSnapshot;
-    }
-
-    @Override
-    public boolean needsMajorityToHeal() {
         return true;
     }
 
@@ -78,11 +76,12 @@ final class OutdatedDiskNemesis implements Nemesis {
         if (usesSnapshot) {
             copy(snapshotOf(member), member.dataDirectory());
             Directories.delete(snapshotOf(member));
-            for (Member other : cluster.members()) {
-                Condition isServing = other::isServing;
-                if (other != member && !isServing.awaitTrue(TIMEOUT)) {
-                    throw new IllegalStateException(other + " does not serve without " + member);
-                }
+        }
+
+        for (Member other : cluster.members()) {
+            Condition isServing = other::isServing;
+            if (other != member && !isServing.awaitTrue(TIMEOUT)) {
+                throw new IllegalStateException(other + " does not serve without " + member);
             }
         }
         member.start();
