@@ -292,4 +292,9 @@ class ClusterCommandsTest {
                 .pollInterval(Duration.ofMillis(500))
                 .untilAsserted(assertion);
     }
+
+    @Test
+    void datacenter_with_capital_letters_is_shown_as_clients_must_write_it() {
+        assertThat(cluster("init a --consul-datacenter=Berlin").err()).contains("lower case: berlin");
+    }
 }

@@ -91,7 +91,10 @@ class OutageTest {
 
         assertThat(kvctl("explain" + ROOT).out())
                 .contains(kv.members().get(1).name() + " is unreachable", "1 of 3 voting members");
-        assertThat(succeed("top" + ROOT)).contains("follower", "DOWN");
+        CommandRun top = kvctl("top" + ROOT);
+        assertThat(top.exitCode()).isZero();
+        assertThat(top.out()).contains("follower", "DOWN");
+        assertThat(top.err()).contains(kv.members().get(0).name() + " has no leader");
         assertThat(kvctl("endpoint status --cluster" + ROOT).out())
                 .hasLineCount(1)
                 .contains("no leader");

@@ -90,6 +90,10 @@ public final class ClusterDiagnostics {
                 addFinding(
                         member.name() + " is running, but has no leader and cannot check your credentials without one",
                         "its log names the members that it cannot reach");
+            } else if (member.failure().startsWith("TLS handshake failed: Received fatal alert")) {
+                addFinding(
+                        member.name() + " is running, but rejects this client: " + member.failure(),
+                        "check --cert and --key, and the member's --client-cert-auth and --trusted-ca-file");
             } else if (!member.isReachable() && !member.isListedMember()) {
                 addFinding(
                         member.endpoint() + " is unreachable: " + member.failure(),

@@ -178,4 +178,18 @@ class ClusterDiagnosticsTest {
                         "The disk of a has 100 MB free",
                         "The disk of a takes 40 ms to sync the log; a few milliseconds is normal");
     }
+
+    @Test
+    void member_that_rejects_the_client_certificate_is_not_reported_as_down() throws Exception {
+        String failure = "TLS handshake failed: Received fatal alert: bad_certificate";
+        MemberStatus strict =
+                new MemberStatus("c", "https://c:2379", false, StatusResponse.getDefaultInstance(), failure, 0);
+
+        assertThat(diagnose(
+                        List.of(reachableMember("a", 1), reachableMember("b", 1), strict),
+                        EMPTY_JSON,
+                        EMPTY_JSON,
+                        EMPTY_JSON))
+                .containsExactly("c is running, but rejects this client: " + failure);
+    }
 }

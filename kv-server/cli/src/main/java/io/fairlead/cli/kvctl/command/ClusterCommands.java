@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -102,6 +103,10 @@ public final class ClusterCommands {
                 datacenter);
         run(files, () -> {
             ClusterDirectory cluster = ClusterDirectory.create(files.root(), settings, hosts, files.days);
+            String lowerCase = datacenter.toLowerCase(Locale.ROOT);
+            if (!lowerCase.equals(datacenter)) {
+                context.terminal().warn("Note: Consul clients must write the datacenter in lower case: " + lowerCase);
+            }
             if (hosts.size() < 3) {
                 context.terminal().warn("Warning: fewer than 3 members tolerate no failure.");
             } else if (hosts.size() % 2 == 0) {

@@ -108,10 +108,24 @@ public final class TopCommand implements Runnable {
                     state.has("freeBytes")
                             ? ByteSizes.format(state.path("freeBytes").asLong())
                             : "",
-                    state.path("version").asText(member.status().getVersion()));
+                    // The status has the version of the etcd API, which is the product's only for etcd itself.
+                    state.path("version")
+                            .asText(
+                                    states.isEmpty() && hasLeader(member)
+                                            ? member.status().getVersion()
+                                            : ""));
         }
         table.printAligned(terminal);
+        for (MemberStatus member : members) {
+            if (member.isReachable() && !hasLeader(member)) {
+                terminal.warn("Warning: " + member.name() + " has no leader; run 'kvctl explain'");
+            }
+        }
         printSlowCalls(terminal, details.slowCalls().path("calls"));
+    }
+
+    private static boolean hasLeader(MemberStatus member) {
+        return member.status().getLeader() != 0;
     }
 
     private static String roleLabel(MemberStatus member) {

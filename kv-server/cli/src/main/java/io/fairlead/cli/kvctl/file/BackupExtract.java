@@ -75,7 +75,7 @@ public final class BackupExtract implements AutoCloseable {
                 "nothing was changed: the backup has no " + what + " at revision " + revision + "\n  "
                         + (firstDeletion > content.oldest()
                                 ? "for the state before the deletion, use --revision " + (firstDeletion - 1)
-                                : "check the name, or use another backup"));
+                                : "check the name and any --prefix or --group, or use another backup"));
     }
 
     @Override
