@@ -30,6 +30,7 @@ start_all() {
 }
 
 kvctl cluster init 127.0.0.1 127.0.0.2 127.0.0.3 --client-port 2379 --peer-port 2380 --metrics-port 2381 > /dev/null
+# shellcheck source=/dev/null
 . fairlead-cluster/kvctl.env
 # Elections on a busy machine would fail the page's commands, which run only once.
 for i in 1 2 3; do on $i && echo 'election-timeout: 3000' >> "$host/local.yaml"; done
@@ -53,7 +54,7 @@ ready 1 --cert "$host/root.crt" --key "$host/root.key"
 # run: sudo rm $dir
 # expect: Password updated
 ready 1
-KVCTL_USER=root:changed
+export KVCTL_USER=root:changed
 
 on 3
 # run: systemctl start
@@ -89,6 +90,7 @@ for i in 1 2 3; do
   on $i
 # run: sudo rm
 done
+# shellcheck source=/dev/null
 . fairlead-cluster/kvctl.env
 kvctl get /shop/color
 # expect: /shop/color\nblue\n
