@@ -3,44 +3,20 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.fairlead.server.settings.Program;
 import io.fairlead.server.settings.UsageException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /** Tests how {@code bin/etcd} interprets flags, environment variables and configuration files written for etcd. */
 class EtcdTest {
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void captureLog() {
-        log.start();
-        logger().addAppender(log);
-    }
-
-    @AfterEach
-    void stopCapturingLog() {
-        logger().detachAppender(log);
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger(EtcdTest.class.getPackageName());
-    }
-
-    private List<String> loggedMessages() {
-        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
-    }
+    @RegisterExtension
+    final ThreadLog log = new ThreadLog();
 
     private static ServerConfig parseConfig(Map<String, String> environment, String commandLine) {
         String[] arguments = commandLine.isEmpty() ? new String[0] : commandLine.split(" ", -1);
@@ -79,7 +55,7 @@ class EtcdTest {
                         + " --initial-cluster-token tutorial --advertise-client-urls http://etcd1:2379");
 
         assertThat(config.members()).hasSize(2);
-        assertThat(loggedMessages()).singleElement().asString().contains("not encrypted", "at http://0.0.0.0:2379");
+        assertThat(log.messages()).singleElement().asString().contains("not encrypted", "at http://0.0.0.0:2379");
     }
 
     @Test
@@ -97,7 +73,7 @@ class EtcdTest {
         assertThat(config.watchProgressInterval()).hasSeconds(5);
         assertThat(config.rules().checksAtStart()).isTrue();
         assertThat(config.rules().comparesCompactions()).isTrue();
-        assertThat(loggedMessages()).singleElement().asString().contains("not encrypted", "at http://10.0.0.1:2379");
+        assertThat(log.messages()).singleElement().asString().contains("not encrypted", "at http://10.0.0.1:2379");
     }
 
     @Test
@@ -113,7 +89,7 @@ class EtcdTest {
 
         assertThat(config.listenClients()).allMatch(ServerConfig.HostPortUrl::isSecure);
         assertThat(config.encryption().peers().trustedCas().path()).isEqualTo("/pki/ca.crt");
-        assertThat(loggedMessages()).isEmpty();
+        assertThat(log.messages()).isEmpty();
     }
 
     @Test
@@ -122,7 +98,7 @@ class EtcdTest {
                 Map.of("ETCD_MAX_WALS", "3"),
                 "--snapshot-count=5000 --enable-pprof --max-snapshots 5 --log-outputs=stderr");
 
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .singleElement()
                 .asString()
                 .contains("--snapshot-count, ETCD_MAX_WALS (the Raft log is truncated", "--enable-pprof (use Java")
@@ -165,9 +141,9 @@ class EtcdTest {
         ServerConfig config = parseConfig(Map.of(), "--config-file " + file);
 
         assertThat(config.rules().quotaBackendBytes()).isEqualTo(8L << 30);
-        assertThat(loggedMessages()).hasSize(2);
-        assertThat(loggedMessages().get(0)).contains("unknown option --something-of-tomorrow");
-        assertThat(loggedMessages().get(1))
+        assertThat(log.messages()).hasSize(2);
+        assertThat(log.messages().get(0)).contains("unknown option --something-of-tomorrow");
+        assertThat(log.messages().get(1))
                 .endsWith("have no effect in Fairlead: --enable-pprof (use Java Flight Recorder for profiling)");
     }
 
@@ -178,7 +154,7 @@ class EtcdTest {
         assertThat(parseConfig(Map.of("ETCD_NAME", "b"), "--name c --config-file " + file)
                         .name())
                 .isEqualTo("a");
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .containsExactly(
                         "--config-file is the only source of options, so these are ignored: [--name, ETCD_NAME]");
     }

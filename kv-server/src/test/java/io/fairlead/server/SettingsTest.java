@@ -3,45 +3,21 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** Tests the parsing of flags, environment variables and configuration files, including the error messages. */
 class SettingsTest {
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void captureLog() {
-        log.start();
-        logger().addAppender(log);
-    }
-
-    @AfterEach
-    void stopCapturingLog() {
-        logger().detachAppender(log);
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger(SettingsTest.class.getPackageName());
-    }
-
-    private List<String> loggedMessages() {
-        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
-    }
+    @RegisterExtension
+    final ThreadLog log = new ThreadLog();
 
     private static ServerConfig parseConfig(String... arguments) {
         return Objects.requireNonNull(Settings.read(arguments, Map.of()));
@@ -89,7 +65,7 @@ class SettingsTest {
         assertThat(parseConfig("--config-file", file.toString(), "--name", "ignored")
                         .name())
                 .isEqualTo("a");
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .containsExactly("--config-file is the only source of options, so these are ignored: [--name]");
 
         Files.writeString(file, "data-dri: a\n");
@@ -108,7 +84,7 @@ class SettingsTest {
                         "FAIRLEAD_JAVA_OPTS", "-Xmx1g",
                         "PATH", "/bin"));
 
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .containsExactlyInAnyOrder(
                         "FAIRLEAD_DATADIR is ignored: unknown option; did you mean FAIRLEAD_DATA_DIR?",
                         "ETCD_NMAE is ignored: unknown option; did you mean ETCD_NAME?");
@@ -136,7 +112,7 @@ class SettingsTest {
     @Test
     void repeated_flag_uses_the_last_value() {
         assertThat(parseConfig("--name", "a", "--name", "b").name()).isEqualTo("b");
-        assertThat(loggedMessages()).containsExactly("--name is set more than once; the last value is used");
+        assertThat(log.messages()).containsExactly("--name is set more than once; the last value is used");
     }
 
     @Test
@@ -146,7 +122,7 @@ class SettingsTest {
         Files.writeString(file, common + "client-transport-security:\n  cert-file:\n  client-cert-auth: false\n");
 
         assertThat(parseConfig("--config-file", file.toString()).name()).isEqualTo("a");
-        assertThat(loggedMessages().get(0)).contains("--snapshot-count").doesNotContain("wal-dir", "cert");
+        assertThat(log.messages().get(0)).contains("--snapshot-count").doesNotContain("wal-dir", "cert");
 
         Files.writeString(file, common + "discovery: http://10.0.0.1\n");
         assertRejected("--discovery is an etcd option that is not supported", "--config-file", file.toString());
@@ -160,7 +136,7 @@ class SettingsTest {
 
         assertThat(config.name()).isEqualTo("b");
         assertThat(config.dataDirectory()).isEqualTo(Path.of("/y"));
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .containsExactlyInAnyOrder(
                         "ETCD_NAME is ignored: --name has a different value and takes precedence",
                         "ETCD_DATA_DIR is ignored: FAIRLEAD_DATA_DIR has a different value and takes precedence");
@@ -246,9 +222,9 @@ class SettingsTest {
                         .peerUrls())
                 .containsExactly("http://h:1");
 
-        log.list.clear();
+        log.messages().clear();
         parseConfig("--advertise-client-urls=http://0.0.0.0:2379");
-        assertThat(loggedMessages()).singleElement().asString().contains("which clients cannot connect to");
+        assertThat(log.messages()).singleElement().asString().contains("which clients cannot connect to");
     }
 
     @Test
@@ -293,9 +269,9 @@ class SettingsTest {
         assertRejected("must be TLS1.2 or TLS1.3", "--tls-min-version=1.2");
         assertRejected("'AES' is unknown or disabled", "--cipher-suites=AES");
 
-        log.list.clear();
+        log.messages().clear();
         parseConfig("--auto-tls");
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .containsExactly("client TLS options have no effect: --listen-client-urls has no https:// URL");
     }
 
@@ -303,7 +279,7 @@ class SettingsTest {
     void client_certificate_restriction_without_client_cert_auth_logs_a_warning() {
         parseConfig("--client-cert-allowed-hostname=a", "--listen-client-urls=https://localhost:2379", "--auto-tls");
 
-        assertThat(loggedMessages()).singleElement().asString().endsWith("set --client-cert-auth");
+        assertThat(log.messages()).singleElement().asString().endsWith("set --client-cert-auth");
     }
 
     @Test
@@ -311,15 +287,15 @@ class SettingsTest {
         parseConfig(
                 "--listen-client-urls=http://0.0.0.0:2379,http://127.0.0.1:2379",
                 "--advertise-client-urls=http://n1:2379");
-        assertThat(loggedMessages())
+        assertThat(log.messages())
                 .singleElement()
                 .asString()
                 .startsWith("client traffic is not encrypted")
                 .contains("at http://0.0.0.0:2379");
 
-        log.list.clear();
+        log.messages().clear();
         parseConfig("--listen-client-urls=http://127.0.0.2:2379,http://[::1]:2379,http://localhost:2379");
-        assertThat(loggedMessages()).isEmpty();
+        assertThat(log.messages()).isEmpty();
     }
 
     @Test

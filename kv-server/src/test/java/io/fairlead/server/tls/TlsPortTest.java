@@ -41,6 +41,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
@@ -76,7 +77,8 @@ class TlsPortTest {
     @AfterEach
     void detachLogAndStopThreads() {
         logger().detachAppender(log);
-        var unused = loop.shutdownGracefully();
+        // A handshake that is still failing would otherwise be logged during the next test.
+        loop.shutdownGracefully(0, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).syncUninterruptibly();
         handshakes.shutdown();
     }
 
