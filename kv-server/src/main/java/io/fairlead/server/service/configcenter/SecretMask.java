@@ -2,6 +2,7 @@ package io.fairlead.server.service.configcenter;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -43,6 +44,11 @@ public final class SecretMask {
                     "(\\{cipher}[^\\s\"']*+)"),
             Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
+    /** Each match of {@link #NAME} or {@link #SECRET} contains one of these, in any case. */
+    private static final List<String> KEYWORDS =
+            List.of("pass", "pwd", "secret", "token", "credential", "authorization", "key", "@", "{cipher}");
+
+    private static final Pattern CANDIDATE = Pattern.compile("(?i)" + NAME + "|@|PRIVATE KEY|\\{cipher}");
     private static final Pattern SECRET_KEY = Pattern.compile("(?is)" + KEY + "(.*)");
     private static final Pattern VARIABLE_NAME =
             Pattern.compile("(?i)name\"?: *+[\"']?[\\w.-]{0,128}" + NAME + "[\"', ]*+$");
@@ -116,21 +122,33 @@ public final class SecretMask {
             Matcher key = NESTED_KEY.matcher(line);
             return hideFrom(line, hasNestedKeys && key.lookingAt() ? key.end() : indent);
         }
+        boolean isCandidate = mayHaveSecret(line);
         if (!line.startsWith("#", indent)) {
             boolean isValue = followsVariableName && line.matches("\\s*+\"?value\"?: .*");
-            findContinuation(line, indent);
+            followsVariableName = false;
+            keyIndent = Integer.MAX_VALUE;
+            if (isCandidate) {
+                findContinuation(line, indent);
+            }
             if (isValue) {
                 keyIndent = indent;
                 return hideFrom(line, line.indexOf(':') + 2);
             }
         }
-        return SECRET.matcher(line).replaceAll(match -> Matcher.quoteReplacement(hideGroup(line, match)));
+        return isCandidate
+                ? SECRET.matcher(line).replaceAll(match -> Matcher.quoteReplacement(hideGroup(line, match)))
+                : line;
+    }
+
+    /** The patterns are tried at every position of a line, which is too slow for all lines of a large document. */
+    private static boolean mayHaveSecret(String line) {
+        return KEYWORDS.stream().anyMatch(line.toLowerCase(Locale.ROOT)::contains)
+                && CANDIDATE.matcher(line).find();
     }
 
     /** Records whether the following lines belong to a secret. */
     private void findContinuation(String line, int indent) {
         followsVariableName = VARIABLE_NAME.matcher(line).find();
-        keyIndent = Integer.MAX_VALUE;
         Matcher key = SECRET_KEY.matcher(line);
         if (key.find()) {
             String value = key.group(1).strip();
