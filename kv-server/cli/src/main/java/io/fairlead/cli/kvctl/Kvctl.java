@@ -259,6 +259,13 @@ public final class Kvctl {
         return new Kvctl(new CommandContext(Terminal.ofProcess(environment), environment)).buildCommandLine(COMMANDS);
     }
 
+    /** Returns the arguments as the parser gets them, for inspection by tests. */
+    static String[] expanded(String... arguments) {
+        Kvctl kvctl = new Kvctl(new CommandContext(Terminal.ofProcess(Map.of()), Map.of()), arguments);
+        kvctl.expandAbbreviations();
+        return kvctl.arguments.toArray(String[]::new);
+    }
+
     private int run() {
         if (arguments.isEmpty()) {
             arguments.add("--help");
@@ -266,13 +273,7 @@ public final class Kvctl {
             arguments.remove(0);
             arguments.add("--help");
         }
-        int first = nextOperand(0);
-        expandAbbreviation("", first);
-        List<String> matching = matchingCommands(commandName());
-        if (matching.size() == 1) {
-            expandAbbreviation(matching.get(0) + " ", nextOperand(first + 1));
-        }
-        CommandLine root = buildCommandLine(matching);
+        CommandLine root = buildCommandLine(expandAbbreviations());
         if (arguments.contains("--help") || arguments.contains("-h")) {
             HelpFormatter.configure(root); // This is slow, so it is done only for help output.
         }
@@ -312,6 +313,17 @@ public final class Kvctl {
         root.addMixin("options", session.options());
         names.forEach(name -> root.addSubcommand(name, createCommand(name)));
         return root;
+    }
+
+    /** Returns the commands that the arguments can mean. */
+    private List<String> expandAbbreviations() {
+        int first = nextOperand(0);
+        expandAbbreviation("", first);
+        List<String> matching = matchingCommands(commandName());
+        if (matching.size() == 1) {
+            expandAbbreviation(matching.get(0) + " ", nextOperand(first + 1));
+        }
+        return matching;
     }
 
     private void expandAbbreviation(String parent, int index) {

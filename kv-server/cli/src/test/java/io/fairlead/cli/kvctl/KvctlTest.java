@@ -22,6 +22,7 @@ import java.util.Objects;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -262,6 +263,7 @@ class KvctlTest {
     }
 
     @Test
+    @Tag("extended")
     void mutual_tls_succeeds_with_certificates_and_fails_with_a_hint_without(@TempDir Path directory) throws Exception {
         Certificates certificates = new Certificates(directory, "authority");
         certificates.issueCertificate("member");
@@ -295,11 +297,14 @@ class KvctlTest {
 
     @Test
     void abbreviations_of_released_commands_keep_their_meaning() throws Exception {
+        assertThat(runKvctl("conf", "de", "--help").out())
+                .isEqualTo(runKvctl("config", "delete", "--help").out());
+        CommandLine parser = Kvctl.fullCommandLine().setAbbreviatedSubcommandsAllowed(true);
         for (String line : Files.readAllLines(Path.of("src/test/resources/released-commands.txt"))) {
             String parent = line.substring(0, line.indexOf(':'));
             List<String> names = List.of(line.substring(parent.length() + 2).split(" ", -1));
             for (String name : names) {
-                String expected = helpOf(parent + " " + name);
+                String expected = resolve(parser, parent + " " + name);
                 for (int length = 1; length < name.length(); length++) {
                     String typed = name.substring(0, length);
                     if (!typed.endsWith("-")
@@ -308,15 +313,16 @@ class KvctlTest {
                                             .count()
                                     == 1) {
                         String command = parent + " " + typed;
-                        assertThat(helpOf(command)).as(command).isEqualTo(expected);
+                        assertThat(resolve(parser, command)).as(command).isEqualTo(expected);
                     }
                 }
             }
         }
     }
 
-    private String helpOf(String command) {
+    private static String resolve(CommandLine parser, String command) {
         String[] arguments = (command.substring("kvctl ".length()) + " --help").split(" ", -1);
-        return runKvctl(arguments).out();
+        List<CommandLine> path = parser.parseArgs(Kvctl.expanded(arguments)).asCommandLineList();
+        return path.get(path.size() - 1).getCommandSpec().qualifiedName();
     }
 }
