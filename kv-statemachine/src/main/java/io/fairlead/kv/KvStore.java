@@ -349,8 +349,13 @@ public final class KvStore {
         return new KvBackup(views.acquire(), members, blobBytes);
     }
 
-    /** {@return the history that this store belongs to} Its backups carry the ID. */
+    /**
+     * {@return the history that this store belongs to} Its backups carry the ID.
+     *
+     * @hidden Javadoc 17 crashes on a record from a package that it does not document
+     */
     @Internal
+    @SuppressWarnings("InvalidBlockTag") // Javadoc allows the tag on methods.
     public StoreHistory history() {
         return withCurrentView(
                 view -> view.inMemoryTable(HistoryTable.Stored.class).describe(view.state()));

@@ -7,6 +7,7 @@ public final class InvalidConfigException extends RaftException {
     private static final long serialVersionUID = 1L;
 
     /** The problems, each with its remedy; unmodifiable. */
+    @SuppressWarnings("serial") // The lists of List.copyOf are serializable.
     private final List<String> problems;
 
     /**

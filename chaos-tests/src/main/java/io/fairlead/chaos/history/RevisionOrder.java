@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 final class RevisionOrder {
     private static final Comparator<OrderedCall> BY_REVISION = Comparator.comparingLong(OrderedCall::revision)
             .thenComparing(each -> !each.changes())
-            .thenComparing(each -> each.call().invokedAt());
+            .thenComparingLong(each -> each.call().invokedAt());
 
     private record OrderedCall(Operation<Input, Response> call, long revision, boolean changes) {}
 

@@ -87,7 +87,7 @@ public final class OperatorSimulation {
         OperatorPlan smallest = plan;
         for (int i = plan.steps().size() - 1; i >= 0; i--) {
             List<Integer> numbers = new ArrayList<>(smallest.numbers());
-            numbers.remove(i);
+            numbers.remove(/* index */ i);
             OperatorPlan candidate = plan.keeping(numbers);
             if (run(candidate)
                     .failure()

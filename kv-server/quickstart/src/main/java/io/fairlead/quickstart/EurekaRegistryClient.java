@@ -32,8 +32,8 @@ final class EurekaRegistryClient implements RegistryClient {
         String json = """
                 {"instance": {"instanceId": "%s", "app": "%s", "hostName": "127.0.0.1", "ipAddr": "127.0.0.1",
                   "port": {"$": %d, "@enabled": "true"}, "status": "UP", "leaseInfo": {"durationInSecs": %d},
-                  "dataCenterInfo": {"name": "MyOwn"}}}""";
-        members.send("POST", APPS + service, Json.MAPPER.readTree(json.formatted(id, service, port, ttlSeconds)));
+                  "dataCenterInfo": {"name": "MyOwn"}}}""".formatted(id, service, port, ttlSeconds);
+        members.send("POST", APPS + service, Json.MAPPER.readTree(json));
     }
 
     @Override

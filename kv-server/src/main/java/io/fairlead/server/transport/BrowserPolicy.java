@@ -59,10 +59,9 @@ public final class BrowserPolicy {
 
     /** Turns the console's cookie into a bearer token. It replaces Basic credentials, which browsers add by themselves. */
     private HttpServerRequest withSession(HttpServerRequest request) {
-        if (SessionCookie.isFromConsole(request::getHeader)) {
-            String session = cookie.read(
-                    request.getHeader(SessionCookie.ORIGIN_HEADER),
-                    request.headers().getAll("cookie"));
+        String origin = request.getHeader(SessionCookie.ORIGIN_HEADER);
+        if (origin != null && SessionCookie.isFromConsole(request::getHeader)) {
+            String session = cookie.read(origin, request.headers().getAll("cookie"));
             String explicit = request.getHeader("authorization");
             if (session != null && (explicit == null || BasicAuthenticator.isBasic(explicit))) {
                 request.headers().set("authorization", Caller.BEARER + session);

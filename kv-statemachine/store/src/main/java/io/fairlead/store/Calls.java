@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,15 @@ final class Calls {
             }
             throw cause instanceof RuntimeException unchecked ? unchecked : Failures.of(cause);
         }
+    }
+
+    /** Works like {@link #async}, for an operation without a result. */
+    @SuppressWarnings("NullAway") // Null is the only value of Void.
+    <T> CompletableFuture<Void> asyncVoid(CompletionStage<T> stage, Consumer<T> onCallbackThread) {
+        return async(stage, value -> {
+            onCallbackThread.accept(value);
+            return null;
+        });
     }
 
     /** Returns a future that completes on a callback thread. Canceling it does not affect the operation. */

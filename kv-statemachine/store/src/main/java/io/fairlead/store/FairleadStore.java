@@ -301,7 +301,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> awaitReadyAsync(Duration timeout) {
-        return calls.async(state.whenReady(timeout), done -> null);
+        return calls.asyncVoid(state.whenReady(timeout), done -> {});
     }
 
     /**
@@ -321,7 +321,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> backupAsync(Path file) {
-        return calls.async(writeBackup(file, true), done -> null);
+        return calls.asyncVoid(writeBackup(file, true), done -> {});
     }
 
     /**
@@ -341,7 +341,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> backupLocalAsync(Path file) {
-        return calls.async(writeBackup(file, false), done -> null);
+        return calls.asyncVoid(writeBackup(file, false), done -> {});
     }
 
     /**
@@ -362,7 +362,7 @@ public final class FairleadStore implements AutoCloseable {
      * @return a future for the end of the operation
      */
     public CompletableFuture<Void> leaveAsync() {
-        return calls.async(depart(), done -> null);
+        return calls.asyncVoid(depart(), done -> {});
     }
 
     /**
@@ -421,11 +421,10 @@ public final class FairleadStore implements AutoCloseable {
         if (known != null) {
             return isVoluntary(known) ? CompletableFuture.completedFuture(null) : CompletableFuture.failedFuture(known);
         }
-        return calls.async(state.stopped(), cause -> {
+        return calls.asyncVoid(state.stopped(), cause -> {
             if (!isVoluntary(cause)) {
                 throw cause;
             }
-            return null;
         });
     }
 

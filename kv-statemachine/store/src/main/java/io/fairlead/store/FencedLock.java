@@ -73,7 +73,7 @@ public final class FencedLock implements AutoCloseable {
      * @return completes when {@link #close} would return
      */
     public CompletableFuture<Void> closeAsync() {
-        return calls.async(claim.release(), released -> null);
+        return calls.asyncVoid(claim.release(), released -> {});
     }
 
     Compare heldCondition() {

@@ -285,7 +285,6 @@ public final class SessionGroup<R> implements RaftGroup<R> {
                 return callback.isCancelled() || (callback instanceof Future && callback.hasGivenUp());
             }
 
-            /** @deprecated Use {@link #isCancelled}. */
             @Deprecated
             @Override
             public boolean hasGivenUp() {

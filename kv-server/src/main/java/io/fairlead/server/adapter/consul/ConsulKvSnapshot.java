@@ -204,8 +204,10 @@ final class ConsulKvSnapshot {
     }
 
     private <T> Optional<T> parse(String name, Class<T> type) {
-        return Optional.ofNullable(records.get(name))
-                .map(record -> MalformedRecords.parseOrSkip(
+        KeyValue record = records.get(name);
+        return record == null
+                ? Optional.empty()
+                : Optional.ofNullable(MalformedRecords.parseOrSkip(
                         "Consul flag or lock record",
                         record,
                         any -> ConsulAttributes.fromJson(record.getValue().toStringUtf8(), type)));

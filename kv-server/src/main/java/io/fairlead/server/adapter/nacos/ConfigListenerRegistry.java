@@ -130,7 +130,8 @@ final class ConfigListenerRegistry {
     }
 
     Stream<Listening> listenersOf(DocumentId id) {
-        return Stream.ofNullable(watches.get(id)).flatMap(watch -> watch.listeners.values().stream());
+        var watch = watches.get(id);
+        return watch == null ? Stream.empty() : watch.listeners.values().stream();
     }
 
     /** Slow if there are many listeners. */

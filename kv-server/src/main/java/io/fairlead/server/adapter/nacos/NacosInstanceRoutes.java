@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /** Nacos HTTP routes for instances, both ephemeral (kept alive by heartbeats) and persistent. */
 record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushService pushes, Replica replica) {
@@ -191,8 +190,7 @@ record NacosInstanceRoutes(Registry registry, NacosCatalog catalog, UdpPushServi
         return forEach(
                 instances,
                 key -> registry.change(request.caller(), key, "updated through the Nacos API", change)
-                        .thenApply(
-                                changed -> orNotFound(Stream.ofNullable(changed).toList())));
+                        .thenApply(changed -> orNotFound(changed == null ? List.of() : List.of(changed))));
     }
 
     private CompletionStage<String> update(NacosHttpRequest request) {

@@ -316,10 +316,13 @@ final class NamingRpcHandler {
     }
 
     private CompletionStage<Void> registerAgain(NacosConnection connection, InstanceKey key) {
-        return allOf(Stream.ofNullable(
-                        connection.isClosed ? null : connection.instances().get(key))
-                .map(owned -> registry.register(
-                        owned.owner().caller(), key, found -> found == null ? owned.instance() : null)));
+        OwnedInstance owned =
+                connection.isClosed ? null : connection.instances().get(key);
+        if (owned == null) {
+            return allOf(Stream.empty());
+        }
+        return allOf(Stream.of(
+                registry.register(owned.owner().caller(), key, found -> found == null ? owned.instance() : null)));
     }
 
     /** Removes an instance that its owner may no longer remove, unless it has been registered again meanwhile. */

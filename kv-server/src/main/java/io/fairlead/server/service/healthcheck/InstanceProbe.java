@@ -31,7 +31,7 @@ public interface InstanceProbe extends AutoCloseable {
         // The build sets this, because tests register addresses that they do not own.
         boolean onlyLoopback = Boolean.getBoolean("fairlead.connectOnlyToLoopback");
         return new InstanceProbe() {
-            /** Created when it is first needed, since many clusters have no probed checks. */
+            // Created when it is first needed, since many clusters have no probed checks.
             private @Nullable NetworkProbe network;
 
             private NetworkProbe network() {

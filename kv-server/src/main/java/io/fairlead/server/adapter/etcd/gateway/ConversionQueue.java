@@ -43,6 +43,7 @@ final class ConversionQueue {
             callback.handle(runInline(conversion));
             return;
         }
+        @SuppressWarnings("NullAway") // Vert.x declares the result as nullable, whatever the task returns.
         Future<T> result = workers.executeBlocking(conversion, true);
         pending.add(new Conversion<>(result, callback));
         result.onComplete(done -> deliverCompleted());
