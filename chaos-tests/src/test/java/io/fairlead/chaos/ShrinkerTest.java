@@ -12,6 +12,7 @@ import io.fairlead.chaos.workload.Subject;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests shrinking and failure reports. A deliberately false invariant takes the place of a bug. */
@@ -58,6 +59,7 @@ class ShrinkerTest {
     }
 
     @Test
+    @Tag("extended")
     void failure_caused_by_one_restart_shrinks_to_one_fault() {
         Scenario scenario = findFailingScenario(1);
         Shrinker.Shrunk shrunk = Shrinker.shrink(
@@ -68,6 +70,7 @@ class ShrinkerTest {
     }
 
     @Test
+    @Tag("extended")
     void shrunk_plan_still_fails_and_needs_each_of_its_faults() {
         Scenario scenario = findFailingScenario(3);
         Shrinker.Shrunk shrunk = Shrinker.shrink(

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -97,6 +98,7 @@ class AllRoutesTest {
     /** {@link TeamRoutesTest} covers the callers who have valid credentials or an anonymous role. */
     @ParameterizedTest
     @ValueSource(strings = {"missing", "expired"})
+    @Tag("extended")
     void every_non_public_route_rejects_missing_and_expired_credentials(String credentials) throws IOException {
         try (TestMember member = new TestMember(
                 "--enable-v2",

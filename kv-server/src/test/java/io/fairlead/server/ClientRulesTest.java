@@ -12,6 +12,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the options that restrict client access: separate ports, CORS, the host whitelist and the JSON gateway. */
@@ -47,6 +48,7 @@ class ClientRulesTest {
     }
 
     @Test
+    @Tag("extended")
     void metrics_port_serves_only_metrics_and_health() throws Exception {
         assertThat(httpGetWithOrigin("127.0.0.1", METRICS_PORT, "/metrics", LISTED)
                         .body())
@@ -60,6 +62,7 @@ class ClientRulesTest {
     }
 
     @Test
+    @Tag("extended")
     void disabled_json_gateway_returns_404_while_grpc_works() throws Exception {
         assertThat(httpGetWithOrigin("127.0.0.1", member.port(), "/v3/kv/range", LISTED)
                         .statusCode())
@@ -71,6 +74,7 @@ class ClientRulesTest {
     }
 
     @Test
+    @Tag("extended")
     void cors_header_is_sent_only_for_listed_origins() throws Exception {
         assertThat(httpGetWithOrigin("127.0.0.1", member.port(), "/health", "https://example.org")
                         .headers()

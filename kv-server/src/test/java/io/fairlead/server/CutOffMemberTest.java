@@ -10,9 +10,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the waiting requests of a member that is cut off from the others. */
+@Tag("extended")
 class CutOffMemberTest {
     private static final String DOCUMENT = "/config/v1/documents/a.yml";
     private static final String LOCK = "{\"name\":\"bA==\"}";
@@ -26,8 +28,7 @@ class CutOffMemberTest {
 
     @Test
     void consistent_waits_end_with_the_error_of_their_protocol_and_stale_ones_go_on() throws Exception {
-        try (EmbeddedKv kv =
-                EmbeddedKv.builder().members(3).options("--enable-v2").start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3, "--enable-v2").start()) {
             EmbeddedMember member = AdapterSupport.awaitLeader(kv);
             HttpTester http = new HttpTester(member.endpoint().getPort(), Duration.ofSeconds(60));
             http.send("PUT", DOCUMENT, "a: 1");

@@ -236,8 +236,10 @@ class DiscoveryTeamsTest {
 
     @Test
     void eureka_delta_matches_the_filtered_registry_after_a_permission_change() {
-        String old = "{'service':'%s','id':'1','host':'h','change':{'atMillis':1}}";
-        assertThat(putEtcdKey(teamAToken, KEYS + "a-old/1", old.formatted("a-old")))
+        assertThat(putEtcdKey(
+                        teamAToken,
+                        KEYS + "a-old/1",
+                        "{'service':'a-old','id':'1','host':'h','change':{'atMillis':1}}"))
                 .isEqualTo(200);
         String token = createRoleAndToken("delta", "read service b-billing");
         assertThat(getJson(token, "/eureka/apps").findValuesAsText("app")).containsExactly("B-BILLING");

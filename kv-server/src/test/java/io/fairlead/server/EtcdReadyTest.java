@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests that the readiness line is logged only when the member has a leader. Test harnesses and systemd rely on that
  * behavior of etcd.
  */
+@Tag("extended")
 class EtcdReadyTest {
     private static final String READY = "ready to serve client requests";
 

@@ -3,6 +3,7 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import ch.qos.logback.classic.Level;
 import io.fairlead.server.settings.Program;
 import io.fairlead.server.settings.UsageException;
 import java.nio.file.Files;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests how {@code bin/etcd} interprets flags, environment variables and configuration files written for etcd. */
 class EtcdTest {
     @RegisterExtension
-    final ThreadLog log = new ThreadLog();
+    final CapturedLog log = new CapturedLog("io.fairlead.server", Level.WARN);
 
     private static ServerConfig parseConfig(Map<String, String> environment, String commandLine) {
         String[] arguments = commandLine.isEmpty() ? new String[0] : commandLine.split(" ", -1);

@@ -28,7 +28,7 @@ public final class InProcessMember implements AutoCloseable {
                 "--advertise-client-urls=http://127.0.0.1:" + port,
                 "--listen-peer-urls=" + peerUrl,
                 "--initial-advertise-peer-urls=" + peerUrl));
-        for (String option : options) {
+        for (String option : TestFlags.forSingleMember(options)) {
             all.add(option.replace("PEER", peerUrl));
         }
         server = Server.start(Objects.requireNonNull(Settings.read(all.toArray(String[]::new), Map.of())));

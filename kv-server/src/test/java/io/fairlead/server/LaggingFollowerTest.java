@@ -34,6 +34,7 @@ import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -203,6 +204,7 @@ class LaggingFollowerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("requestsAfterChange")
+    @Tag("extended")
     void request_to_lagging_follower_sees_acknowledged_change(
             String label, String change, String request, String expected) throws Throwable {
         HttpResult response = sendWhileLagging(change, request);
@@ -274,6 +276,7 @@ class LaggingFollowerTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("repeatedWrites")
+    @Tag("extended")
     void write_that_looks_redundant_on_lagging_follower_takes_effect(
             String label, String write, String overwrite, String read, String expected) throws Throwable {
         sendAndAssertSuccess(leader, REGISTER);
@@ -335,6 +338,7 @@ class LaggingFollowerTest {
     }
 
     @RepeatedTest(RUNS)
+    @Tag("extended")
     void deregistration_removes_instance_that_follower_has_not_applied() throws Throwable {
         sendWhileLagging(REGISTER, "DELETE " + INSTANCE);
         sendWhileLagging(NACOS_REGISTER, "DELETE /nacos/v1/ns/instance" + NACOS_INSTANCE);
@@ -372,6 +376,7 @@ class LaggingFollowerTest {
     }
 
     @RepeatedTest(RUNS)
+    @Tag("extended")
     void grpc_range_and_range_stream_see_acknowledged_put() throws Throwable {
         RangeRequest request =
                 RangeRequest.newBuilder().setKey(TestMember.utf8(name)).build();
@@ -567,6 +572,7 @@ class LaggingFollowerTest {
     }
 
     @RepeatedTest(RUNS)
+    @Tag("extended")
     void login_and_tokens_use_accounts_that_follower_has_not_applied() throws Throwable {
         AdapterSupport.enableAuthentication(leader.http());
         try {
@@ -595,6 +601,7 @@ class LaggingFollowerTest {
     /** The token is older than the grant, so it does not tell the follower that its accounts are outdated. */
     @ParameterizedTest(name = "{0}")
     @MethodSource("privilegedRequests")
+    @Tag("extended")
     void request_is_authorized_by_role_that_follower_has_not_applied(String label, String request, String expected)
             throws Throwable {
         sendAndAssertSuccess(leader, "POST /v3/auth/user/add {'name':'$name','password':'$name'}");

@@ -29,10 +29,7 @@ class NoQuorumTest {
 
     @Test
     void member_without_a_quorum_serves_documents_marked_as_stale_even_after_a_restart() throws Exception {
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--bcrypt-cost=4", "--config-max-staleness=1h")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3, "--config-max-staleness=1h").start()) {
             EmbeddedMember survivor = AdapterSupport.awaitLeader(kv);
             HttpTester http = AdapterSupport.httpClientFor(survivor);
             AuthFixture teams = AuthFixture.enableAuth(http).addUser("orders", "write document orders*");

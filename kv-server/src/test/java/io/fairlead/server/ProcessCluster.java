@@ -36,6 +36,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     private List<String> options = List.of();
     private List<String> javaOptions = List.of();
+    private boolean usesDefaults;
     private boolean usesHostNames;
     private String scheme = "http://";
 
@@ -48,7 +49,13 @@ public final class ProcessCluster implements AutoCloseable {
         Arrays.fill(addresses, "127.0.0.1");
         for (int member = 0; member < size; member++) {
             clientPorts[member] = FreePort.next();
-            peerPorts[member] = FreePort.next();
+            // The ID is a hash of the URL. Tools omit or pad its leading zeros, which would vary their output.
+            do {
+                peerPorts[member] = FreePort.next();
+            } while (ClusterMember.of("", List.of(peerUrl(member)), "etcd-cluster")
+                                    .id()
+                            >>> 60
+                    == 0);
             processes[member] = new MemberProcess(directory.resolve("n" + member + ".log"));
         }
     }
@@ -56,6 +63,11 @@ public final class ProcessCluster implements AutoCloseable {
     /** Sets additional server flags, which apply from the next start of each member. */
     public void setOptions(String... extraOptions) {
         options = List.of(extraOptions);
+    }
+
+    /** Leaves out the {@link TestFlags}. The test then needs the tag {@code alone}. */
+    public void useServerDefaults() {
+        usesDefaults = true;
     }
 
     /** Sets further JVM options, which apply from the next start. */
@@ -144,7 +156,11 @@ public final class ProcessCluster implements AutoCloseable {
                 .set("--listen-peer-urls", scheme + addresses[member] + ":" + peerPorts[member])
                 .set("--initial-cluster-state", state)
                 .toArguments());
-        command.addAll(options);
+        String[] flags = options.toArray(String[]::new);
+        command.addAll(
+                usesDefaults
+                        ? options
+                        : List.of(size() == 1 ? TestFlags.forSingleMember(flags) : TestFlags.forCluster(flags)));
         ProcessBuilder builder = new ProcessBuilder(command);
         if (usesHostNames) {
             builder.environment()

@@ -21,6 +21,7 @@ import org.apache.curator.x.discovery.ServiceInstance;
 import org.apache.zookeeper.KeeperException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -225,6 +226,7 @@ class RegistryScopesTest {
         "three, '', /fairlead/ns/base/group/SHOP/services, base, SHOP",
         "four, /fairlead/ns/public/group/DEFAULT_GROUP, /services, public, DEFAULT_GROUP"
     })
+    @Tag("extended")
     void curator_discovers_and_registers_in_an_unprepared_chroot(
             String service, String chroot, String base, String namespace, String group) throws Exception {
         String scope = "?namespace=" + namespace + "&group=" + group;

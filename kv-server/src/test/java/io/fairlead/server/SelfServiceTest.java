@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,7 +29,7 @@ class SelfServiceTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "k".repeat(64));
-        member = new TestMember("--auth-token=jwt,sign-method=HS256,priv-key=" + key, "--bcrypt-cost=4");
+        member = new TestMember("--auth-token=jwt,sign-method=HS256,priv-key=" + key);
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http)
                 .addUser("lead", "admin namespace orders")
@@ -89,6 +90,7 @@ class SelfServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void personal_token_outlasts_neither_its_owner_nor_the_token_that_created_it() {
         teams.addUser("ann").addUser("ben");
         String[] ann = token(basicAuthHeader("ann"), "{'name':'laptop','ttl':'1h'}");

@@ -3,6 +3,7 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import ch.qos.logback.classic.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests the parsing of flags, environment variables and configuration files, including the error messages. */
 class SettingsTest {
     @RegisterExtension
-    final ThreadLog log = new ThreadLog();
+    final CapturedLog log = new CapturedLog("io.fairlead.server", Level.WARN);
 
     private static ServerConfig parseConfig(String... arguments) {
         return Objects.requireNonNull(Settings.read(arguments, Map.of()));
@@ -222,7 +223,7 @@ class SettingsTest {
                         .peerUrls())
                 .containsExactly("http://h:1");
 
-        log.messages().clear();
+        log.clear();
         parseConfig("--advertise-client-urls=http://0.0.0.0:2379");
         assertThat(log.messages()).singleElement().asString().contains("which clients cannot connect to");
     }
@@ -269,7 +270,7 @@ class SettingsTest {
         assertRejected("must be TLS1.2 or TLS1.3", "--tls-min-version=1.2");
         assertRejected("'AES' is unknown or disabled", "--cipher-suites=AES");
 
-        log.messages().clear();
+        log.clear();
         parseConfig("--auto-tls");
         assertThat(log.messages())
                 .containsExactly("client TLS options have no effect: --listen-client-urls has no https:// URL");
@@ -293,7 +294,7 @@ class SettingsTest {
                 .startsWith("client traffic is not encrypted")
                 .contains("at http://0.0.0.0:2379");
 
-        log.messages().clear();
+        log.clear();
         parseConfig("--listen-client-urls=http://127.0.0.2:2379,http://[::1]:2379,http://localhost:2379");
         assertThat(log.messages()).isEmpty();
     }

@@ -18,9 +18,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests which addresses the callers of each protocol get after heartbeats have stopped. */
+@Tag("extended")
 class SilentInstancesTest {
     private static final String SERVICES = "/registry/v1/services/";
     private static final int TTL_SECONDS = 3;

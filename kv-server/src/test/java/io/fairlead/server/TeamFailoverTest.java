@@ -22,8 +22,7 @@ class TeamFailoverTest {
 
     @Test
     void permissions_and_owners_survive_a_failover_and_a_restart() throws Exception {
-        try (EmbeddedKv kv =
-                EmbeddedKv.builder().members(3).options("--bcrypt-cost=4").start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).start()) {
             EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
             HttpTester http = AdapterSupport.httpClientFor(follower);
             AuthFixture teams = AuthFixture.enableAuth(http)

@@ -70,7 +70,7 @@ public final class TestMember implements AutoCloseable {
                 "--advertise-client-urls=http://127.0.0.1:" + port,
                 "--listen-peer-urls=http://127.0.0.1:" + peerPort,
                 "--initial-advertise-peer-urls=http://127.0.0.1:" + peerPort));
-        arguments.addAll(List.of(options));
+        arguments.addAll(List.of(TestFlags.forSingleMember(options)));
         server = Server.start(Objects.requireNonNull(Settings.read(arguments.toArray(String[]::new), Map.of())));
         if (isStandalone(options)) {
             // A request waits only briefly for a leader, which is not enough on an overloaded machine.

@@ -40,8 +40,10 @@ class ThreeMembersTest {
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
 
     @Test
+    @Tag("alone")
     void nothing_acknowledged_is_lost_when_the_leader_is_killed_under_load() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
+            cluster.useServerDefaults();
             cluster.startAll();
             AtomicBoolean stop = new AtomicBoolean();
             ExecutorService writers = Executors.newFixedThreadPool(WRITERS);

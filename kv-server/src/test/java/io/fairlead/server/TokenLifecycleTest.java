@@ -27,10 +27,7 @@ class TokenLifecycleTest {
 
     @BeforeAll
     static void start() {
-        kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--bcrypt-cost=4", "--api-token-max-staleness=5s")
-                .start();
+        kv = TestFlags.cluster(3, "--api-token-max-staleness=5s").start();
         member = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
         http = AdapterSupport.httpClientFor(member);
         auth = AuthFixture.enableAuth(http)

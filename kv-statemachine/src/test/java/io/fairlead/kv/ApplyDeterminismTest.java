@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -84,11 +85,13 @@ class ApplyDeterminismTest {
 
     @ParameterizedTest
     @ValueSource(ints = {4, 15, 1_000})
+    @Tag("extended")
     void batch_boundaries_do_not_affect_results_events_or_state(int maxBatchSize, @TempDir Path directory) {
         assertReplayMatchesReference(directory, maxBatchSize, command -> command);
     }
 
     @Test
+    @Tag("extended")
     void entries_at_an_offset_in_a_larger_array_have_the_same_effect(@TempDir Path directory) {
         assertReplayMatchesReference(directory, 8, command -> {
             int offset = 1 + random.nextInt(40);
@@ -123,6 +126,7 @@ class ApplyDeterminismTest {
     }
 
     @Test
+    @Tag("extended")
     void replay_after_a_crash_reaches_the_same_state(@TempDir Path directory) {
         try (TestStore member = new TestStore(directory)) {
             for (int i = 0; i < SEGMENTS; i++) {
@@ -140,6 +144,7 @@ class ApplyDeterminismTest {
     }
 
     @Test
+    @Tag("extended")
     void lagging_member_keeps_no_stale_state_after_installing_a_snapshot(@TempDir Path directory) throws IOException {
         try (TestStore leader = new TestStore(directory.resolve("leader"));
                 TestStore follower = new TestStore(directory.resolve("follower"))) {

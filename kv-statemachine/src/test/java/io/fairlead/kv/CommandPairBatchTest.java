@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
  * of commands gets its own keys, leases, user and limits, so that quota usage is first computed in the middle of a
  * batch.
  */
+@Tag("extended")
 class CommandPairBatchTest {
     private long index;
 

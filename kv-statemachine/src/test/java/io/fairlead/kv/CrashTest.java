@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a process killed while writing leaves the store at a batch boundary, and loses no flushed entry. */
+@Tag("extended")
 class CrashTest {
     private static final int KEYS = 500;
     private static final int KILLS = 5;

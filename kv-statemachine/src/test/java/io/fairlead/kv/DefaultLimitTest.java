@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -250,6 +251,7 @@ class DefaultLimitTest {
     }
 
     @Test
+    @Tag("extended")
     void usage_matches_the_data_across_the_upgrade_restarts_crashes_and_snapshots() throws IOException {
         Random random = new Random(7);
         for (int i = 1; i <= 400; i++) {

@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -44,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Replays random valid and invalid requests, and checks that the store returns exactly the same responses as etcd
  * 3.4.23. The responses were recorded with {@link EtcdRecorder}.
  */
+@Tag("extended")
 class EtcdGoldenTest {
     @TempDir
     Path directory;

@@ -33,6 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -311,6 +312,7 @@ class KvStateMachineTest {
         }
 
         @Test
+        @Tag("extended")
         void snapshot_includes_the_command_that_triggered_an_automatic_flush() throws IOException {
             KvOptions small = new KvOptions(1 << 20, 1 << 20, 1 << 20, 1000, 1);
             try (TestStore leader = new TestStore(directory.resolve("leader"), small)) {

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,6 +81,7 @@ class LastChangeTest {
     }
 
     @Test
+    @Tag("extended")
     void many_compacted_deletions_do_not_affect_other_prefixes_after_a_restart() {
         store.put("config/old", "");
         delete("config/old");

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -138,6 +139,7 @@ class LeaseClockTest {
     }
 
     @Test
+    @Tag("extended")
     void lease_expires_although_all_members_restart_every_few_seconds() {
         enableClock();
         grant(LEASE, 18);
@@ -235,6 +237,7 @@ class LeaseClockTest {
 
     @ParameterizedTest(name = "{0} leases")
     @ValueSource(ints = {1, 20_000})
+    @Tag("extended")
     void unrenewed_leases_cost_one_small_entry_per_second_however_many_there_are(int count) {
         enableClock();
         grantMany(count, HOUR);
@@ -253,6 +256,7 @@ class LeaseClockTest {
     }
 
     @Test
+    @Tag("extended")
     void orderly_stop_records_every_renewed_lease() {
         int count = 12_000;
         enableClock();

@@ -11,6 +11,7 @@ import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -211,6 +212,7 @@ class LeaseFailoverTest {
     /** The cluster gets the lease clock at some step. */
     @ParameterizedTest(name = "seed {0}")
     @ValueSource(longs = {1, 2, 3})
+    @Tag("extended")
     void acknowledged_renewals_are_kept_through_random_leader_changes(long seed) {
         Random random = new Random(seed);
         long[] promisedUntil = {0};

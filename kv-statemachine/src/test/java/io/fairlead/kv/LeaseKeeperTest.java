@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -462,6 +463,7 @@ class LeaseKeeperTest {
     }
 
     @Test
+    @Tag("extended")
     void simultaneous_lease_expiries_are_batched() {
         for (int i = 1; i <= 5_000; i++) {
             LeaseGrantRequest grant =
@@ -478,6 +480,7 @@ class LeaseKeeperTest {
     }
 
     @Test
+    @Tag("extended")
     void mass_lease_expiry_slows_down_while_clients_write() {
         int idleMillis = measureMassExpiryMillis(1_000, () -> {});
         PutRequest put = PutRequest.newBuilder().setKey(bytes("a")).build();

@@ -23,6 +23,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -154,6 +155,7 @@ class LeaseLeadershipTest {
 
     /** A lease whose keys total more than 2 MiB is expired by several commands. */
     @Test
+    @Tag("extended")
     void new_leader_does_not_renew_a_partially_expired_lease() {
         grantLeases(1, 60);
         applyOnAllMembers(

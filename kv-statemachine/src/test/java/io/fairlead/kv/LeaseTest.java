@@ -24,6 +24,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -265,6 +266,7 @@ class LeaseTest {
         }
 
         @Test
+        @Tag("extended")
         void revoking_a_lease_with_many_keys_deletes_each_once_in_one_revision() {
             grantLease(7, 60);
             attachKeys(7, 12_500);
@@ -315,6 +317,7 @@ class LeaseTest {
         }
 
         @Test
+        @Tag("extended")
         void expiry_of_more_than_ten_thousand_keys_takes_several_commands() {
             grantLease(7, 60);
             grantLease(8, 60);

@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,6 +169,7 @@ class LimitTest {
     }
 
     @Test
+    @Tag("extended")
     void usage_matches_the_stored_data_under_random_operations() {
         Random random = new Random(19);
         put(CONFIG, "keys=20 bytes=2000");

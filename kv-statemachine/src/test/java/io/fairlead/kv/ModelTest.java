@@ -28,6 +28,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -50,6 +52,7 @@ class ModelTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("extended")
     void store_matches_the_reference_model_under_random_commands(long seed) throws IOException {
         try (Run run = new Run(seed)) {
             for (int i = 0; i < BATCHES; i++) {
@@ -62,6 +65,11 @@ class ModelTest {
             run.crashAndReplayLog(); // This also replays all unflushed entries.
             run.compareHashes();
         }
+    }
+
+    @Test
+    void first_seed_matches_the_reference_model() throws IOException {
+        store_matches_the_reference_model_under_random_commands(1);
     }
 
     private final class Run implements AutoCloseable {

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -178,6 +179,7 @@ class SpaceTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("extended")
     void another_member_clears_the_alarm_of_a_member_that_is_down(boolean recordsOrigins) {
         if (recordsOrigins) {
             raiseFeatureLevel();
@@ -198,6 +200,7 @@ class SpaceTest {
     }
 
     @Test
+    @Tag("extended")
     void member_with_a_larger_quota_does_not_clear_the_alarm() {
         raiseFeatureLevel();
         Quota larger = newQuotaForMember(1, 10 * QUOTA_BYTES);
@@ -212,6 +215,7 @@ class SpaceTest {
     }
 
     @Test
+    @Tag("extended")
     void alarm_that_an_operator_confirms_survives_free_space_and_a_restart() {
         raiseFeatureLevel();
         Quota raising = newQuota();

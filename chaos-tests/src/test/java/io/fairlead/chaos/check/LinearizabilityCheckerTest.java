@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LinearizabilityCheckerTest {
@@ -189,6 +190,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    @Tag("extended")
     void checker_agrees_with_brute_force_on_small_histories() {
         int illegal = 0;
         for (long seed = 0; seed < 20_000; seed++) {
@@ -209,6 +211,7 @@ class LinearizabilityCheckerTest {
     }
 
     @Test
+    @Tag("extended")
     void valid_history_is_accepted_and_rejected_after_corrupting_one_read() {
         for (long seed = 0; seed < 200; seed++) {
             history.clear();

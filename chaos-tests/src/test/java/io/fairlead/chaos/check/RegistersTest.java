@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the fast linearizability check for registers gives the same verdicts as an unoptimized search. */
@@ -25,6 +26,7 @@ class RegistersTest {
             int clients, int calls, double unknownFraction, double compareAndSet, double corruptionProbability) {}
 
     @Test
+    @Tag("extended")
     void fast_check_agrees_with_full_search_on_short_histories() {
         Counts counts = compareWithFullSearch(30_000, new Load(3, 9, 0.2, 0.4, 0.5));
 
@@ -41,6 +43,7 @@ class RegistersTest {
     }
 
     @Test
+    @Tag("extended")
     void fast_check_agrees_with_full_search_when_values_repeat() {
         int illegal = 0;
         for (long seed = 0; seed < 20_000; seed++) {
@@ -82,6 +85,7 @@ class RegistersTest {
     }
 
     @Test
+    @Tag("extended")
     void history_without_compare_and_set_is_checked_without_a_search() {
         assertThat(compareWithFullSearch(10_000, new Load(4, 15, 0.3, 0, 0.5)).searched)
                 .isZero();

@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests {@code queryLeader} on three simulated members while messages are dropped, delayed and duplicated, and leaders
  * are isolated. {@code -Dseed=N} repeats one run.
  */
+@Tag("extended")
 class LeaderRequestFaultsTest {
     private static final long MILLIS = 1_000_000;
     private static final long ELECTION_TIMEOUT = 150 * MILLIS;

@@ -2,9 +2,11 @@ package io.fairlead.chaos.cluster;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the simulations of rare event sequences. {@code -Dsequence.seeds=N} sets the number of seeds. */
+@Tag("extended")
 class RareSequenceSimulationTest {
     @Test
     void all_invariants_hold_in_each_scripted_rare_sequence() {

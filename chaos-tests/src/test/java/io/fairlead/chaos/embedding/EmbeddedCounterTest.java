@@ -30,6 +30,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -145,6 +146,7 @@ class EmbeddedCounterTest {
     }
 
     @Test
+    @Tag("extended")
     void ask_leader_returns_the_response_of_the_leader_on_every_member() throws Exception {
         addToCounter(0, 1);
         for (RaftGroup<Long> group : groups) {

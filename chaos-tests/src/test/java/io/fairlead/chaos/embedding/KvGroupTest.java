@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ class KvGroupTest {
     }
 
     @Test
+    @Tag("extended")
     void transfer_leaves_no_copy_and_a_restart_restores_nothing() throws IOException {
         transferToLearner();
         String senderDatabase = databaseName(1);
@@ -73,6 +75,7 @@ class KvGroupTest {
     }
 
     @Test
+    @Tag("extended")
     void member_that_loses_its_store_after_a_transfer_receives_it_again() throws IOException {
         transferToLearner();
 

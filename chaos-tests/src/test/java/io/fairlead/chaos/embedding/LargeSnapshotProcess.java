@@ -7,9 +7,8 @@ import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.netty.NettyTransport;
 import io.fairlead.raft.netty.NettyTransportConfig;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,15 +32,10 @@ final class LargeSnapshotProcess {
     private final boolean onDisk;
     private final List<Member> members;
 
-    private LargeSnapshotProcess(Path directory, boolean onDisk) throws IOException {
+    private LargeSnapshotProcess(Path directory, boolean onDisk) {
         this.directory = directory;
         this.onDisk = onDisk;
-        try (ServerSocket first = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                ServerSocket second = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            members = List.of(
-                    Member.of(1, "127.0.0.1:" + first.getLocalPort()),
-                    Member.of(2, "127.0.0.1:" + second.getLocalPort()));
-        }
+        members = List.of(Member.of(1, "127.0.0.1:" + FreePort.next()), Member.of(2, "127.0.0.1:" + FreePort.next()));
     }
 
     /** A running node with its Raft group and state machine. */

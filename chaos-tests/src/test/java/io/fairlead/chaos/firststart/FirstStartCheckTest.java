@@ -21,8 +21,14 @@ public class FirstStartCheckTest {
     }
 
     @Test
+    @Tag("extended")
     void seeds_break_no_rule() {
         assertThat(FirstStartCheck.simulate(0, SEEDS)).isEmpty();
+    }
+
+    @Test
+    void first_seeds_break_no_rule() {
+        assertThat(FirstStartCheck.simulate(0, 150)).isEmpty();
     }
 
     @Tag("extended")

@@ -17,6 +17,7 @@ import io.fairlead.chaos.history.RevisionStoreModel.Version;
 import io.fairlead.chaos.sim.Randomness;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class RevisionStoreModelTest {
@@ -58,6 +59,7 @@ class RevisionStoreModelTest {
     }
 
     @Test
+    @Tag("extended")
     void stale_read_is_detected_in_long_history() {
         List<Operation<Input, Response>> history = randomHistory(Randomness.of(1, "revisions"), 50, 50_000, 0.02);
         Operation<Input, Response> read = history.stream()

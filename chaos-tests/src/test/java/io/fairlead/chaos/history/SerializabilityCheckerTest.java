@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -45,6 +46,7 @@ class SerializabilityCheckerTest {
     }
 
     @Test
+    @Tag("extended")
     void serializability_checker_agrees_with_exhaustive_search() {
         int invalid = 0;
         for (long seed = 0; seed < 5_000; seed++) {
@@ -68,6 +70,7 @@ class SerializabilityCheckerTest {
     }
 
     @Test
+    @Tag("extended")
     void valid_history_of_20000_transactions_passes() {
         assertThat(SerializabilityChecker.check(randomHistory(Randomness.of(1, "transactions"), 20, 20_000, 0.05))
                         .isLinearizable())

@@ -9,6 +9,7 @@ import io.fairlead.chaos.SimulationResult;
 import io.fairlead.chaos.faults.FaultKind;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** {@code chaos-tests/bin/chaos simulate --store joins} runs more seeds, and traces one. */
@@ -18,6 +19,7 @@ class JoinSimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void all_rules_hold_while_every_role_crashes() {
         StepCoverage coverage = new StepCoverage();
         for (long seed = 0; seed < 50; seed++) {
@@ -35,6 +37,7 @@ class JoinSimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void files_are_deleted_after_disk_errors() {
         Scenario.Limits limits = new Scenario.Limits(
                 1, 7, Set.of(FaultKind.DISK_ERROR, FaultKind.DISK_READ_ERROR, FaultKind.DISK_FULL, FaultKind.SNAPSHOT));
@@ -64,6 +67,7 @@ class JoinSimulationTest {
     }
 
     @Test
+    @Tag("extended")
     void second_run_of_a_seed_has_the_same_events() {
         for (long seed = 0; seed < 10; seed++) {
             assertThat(run(seed, new StepCoverage()).hash())

@@ -1,6 +1,9 @@
 package io.fairlead.chaos.kit;
 
+import org.junit.jupiter.api.Tag;
+
 /** The example of docs/library/test-kit.md. */
+@Tag("extended")
 class BankTest {
     @RaftSimulation(seeds = 20)
     void money_is_neither_made_nor_lost(Simulated<Bank, Boolean> bank) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the test kit detects typical state machine bugs. */
@@ -77,6 +78,7 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
+    @Tag("extended")
     void rule_violation_after_snapshot_restore_is_reported() {
         assertThatThrownBy(() -> simulateFiveSeeds(defineSimulation(LossyRestoreBank::new)
                         .always("total is constant", bank -> bank.total() == 500)))
@@ -97,6 +99,7 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
+    @Tag("extended")
     void divergence_after_restore_is_attributed_to_the_snapshot_code() {
         assertThatThrownBy(() -> simulateFiveSeeds(
                         defineSimulation(LossyRestoreBank::new).sameState(Bank::accounts)))
@@ -120,6 +123,7 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
+    @Tag("extended")
     void checkpoint_that_is_not_restored_is_reported() {
         class ForgetfulBank extends Bank implements FileStateMachine<Boolean> {
             @Override
@@ -170,6 +174,7 @@ class RaftSimulationExtensionTest {
     }
 
     @Test
+    @Tag("extended")
     void final_rules_are_checked_at_the_end_of_the_run() {
         assertThatThrownBy(() ->
                         simulateFiveSeeds(defineSimulation(Bank::new).finallyHolds("always false", bank -> false)))

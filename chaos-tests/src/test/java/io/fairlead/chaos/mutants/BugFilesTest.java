@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,9 +23,23 @@ class BugFilesTest {
     }
 
     @Test
-    void every_server_bug_matches_the_current_sources_and_compiles(@TempDir Path directory) {
-        ProductionSources sources = ProductionSources.readModules(
+    void every_server_bug_matches_the_current_sources() {
+        ProductionSources sources = serverSources();
+
+        assertThat(BugFile.read(List.of("server", "registry", "leases")))
+                .isNotEmpty()
+                .allSatisfy(bug -> assertThat(sources.applyBug(bug)).isNotEmpty());
+    }
+
+    private static ProductionSources serverSources() {
+        return ProductionSources.readModules(
                 List.of(Path.of("../raft-core"), Path.of("../kv-statemachine"), Path.of("../kv-server")));
+    }
+
+    @Test
+    @Tag("extended")
+    void every_server_bug_compiles(@TempDir Path directory) {
+        ProductionSources sources = serverSources();
 
         assertThat(BugFile.read(List.of("server", "registry", "leases")))
                 .isNotEmpty()

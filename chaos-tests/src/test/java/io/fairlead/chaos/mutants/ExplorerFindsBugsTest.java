@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Verifies that the state-space explorer detects injected bugs in elections, replication and durability. */
-@Tag("extended")
+@Tag("exhaustive")
 class ExplorerFindsBugsTest {
     private static final long STATES = 400_000;
 

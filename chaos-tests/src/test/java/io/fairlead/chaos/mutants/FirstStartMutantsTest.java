@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The seeds of the quick test find each bug in {@code first-start.bugs}, through the rule that its {@code breaks} line names. */
-@Tag("extended")
+@Tag("exhaustive")
 class FirstStartMutantsTest {
     private static final ProductionSources SOURCES =
             ProductionSources.readModules(List.of(Path.of("../kv-server"), Path.of("../kv-statemachine/store")));

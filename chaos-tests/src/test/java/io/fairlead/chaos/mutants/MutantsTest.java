@@ -11,13 +11,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/**
- * Verifies that the simulator detects every injected bug. The seed that last detected a bug is tried first. More seeds
- * may be needed, because any change to the simulator changes the run that a seed produces.
- */
-@Tag("extended")
+/** Verifies that the simulator detects every injected bug with its seed in {@code found.txt}; see {@link RecordedSeed}. */
+@Tag("exhaustive")
 class MutantsTest {
-    private static final int MORE_SEEDS = Integer.getInteger("seeds", 300);
     private static final ProductionSources SOURCES = ProductionSources.read();
     private static final Map<String, Detection> FINDINGS = Detection.readAll();
 
@@ -31,8 +27,8 @@ class MutantsTest {
         SeedSearch search = new SeedSearch(bug, SOURCES);
         Optional<Detection> before = Optional.ofNullable(FINDINGS.get(bug.id()));
         Optional<Detection> found = before.flatMap(finding -> search.trySeed(finding.seed(), 1));
-        assertThat(found.or(() -> search.trySeedsFromZero(MORE_SEEDS)))
-                .as("detection within %d seeds of: %s", MORE_SEEDS, bug)
+        assertThat(found)
+                .as("the recorded seed must find %s; run Survey to record another", bug.id())
                 .isPresent();
     }
 

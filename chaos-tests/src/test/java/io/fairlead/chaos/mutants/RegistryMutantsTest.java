@@ -1,7 +1,5 @@
 package io.fairlead.chaos.mutants;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -10,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The simulation of the registry finds the bugs in {@code registry.bugs}, each through a rule that its {@code breaks} line names. {@code -Dbug=REGEX} selects bugs. */
-@Tag("extended")
+@Tag("exhaustive")
 class RegistryMutantsTest {
     private static final int MAX_SEEDS = 400;
     private static final ProductionSources SOURCES =
@@ -29,18 +27,8 @@ class RegistryMutantsTest {
                 MutantClassLoader.fromSources(SOURCES.applyBug(bug), System.getProperty("java.class.path"));
         LongFunction<String> runner = SeedRunner.loadRunner(library, RegistryRunner.class);
 
-        long firstSeed = Long.parseLong(bug.profile().orElse("0"));
-        long seed = firstSeed;
-        String firstFailure = runner.apply(seed);
-        while (firstFailure.isEmpty() && seed < firstSeed + MAX_SEEDS) {
-            firstFailure = runner.apply(++seed);
-        }
-        if (seed != firstSeed && !firstFailure.isEmpty()) {
-            System.out.printf("%s: record 'hunt %d' to shorten this test%n", bug.id(), seed);
-        }
-
-        assertThat(firstFailure.split(" ", 2)[0])
-                .as("the rule of the first failure, %s", firstFailure)
-                .isIn(List.of(bug.violatedRules().split(", ", -1)));
+        List<String> rules = List.of(bug.violatedRules().split(", ", -1));
+        RecordedSeed.assertFinds(
+                bug, MAX_SEEDS, seed -> rules.contains(runner.apply(seed).split(" ", 2)[0]));
     }
 }

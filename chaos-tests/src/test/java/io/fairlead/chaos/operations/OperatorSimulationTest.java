@@ -16,6 +16,7 @@ class OperatorSimulationTest {
     private static final int SEEDS = 300;
 
     @Test
+    @Tag("extended")
     void operators_faults_lose_no_write_and_merge_no_histories() {
         Map<String, Long> counts = new TreeMap<>();
         for (long seed = 0; seed < SEEDS; seed++) {

@@ -105,6 +105,7 @@ class ExperimentTest {
     }
 
     @ParameterizedTest
+    @Tag("exhaustive")
     @MethodSource("workloads")
     void workload_passes_all_checks_under_two_faults(Workloads workload) throws Exception {
         long seed = SEED + workload.toString().hashCode();

@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A rolling upgrade from each earlier feature level, with a rollback, under registry, config and ZooKeeper load. */
 @Tag("extended")
@@ -34,10 +36,25 @@ class FeatureLevelUpgradeTest {
             "{'Name':'web','ID':'web-1','Address':'192.0.2.2','Check':{'TTL':'1h'}}";
     private static final String PASSING = "/v1/health/service/web?passing&consistent";
 
+    @Test
+    void rolling_upgrade_from_the_last_release_keeps_serving(@TempDir Path directory) throws Exception {
+        upgradeFrom(Release.last(), directory);
+    }
+
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("olderReleases")
+    @Tag("exhaustive")
     void rolling_upgrade_keeps_serving_and_raises_feature_level_after_last_member(
             Release release, @TempDir Path directory) throws Exception {
+        upgradeFrom(release, directory);
+    }
+
+    /** The first release has no registry; {@link UpgradeTest} starts from it. */
+    static Stream<Release> olderReleases() {
+        return Release.all().stream().filter(release -> release.level() > 0 && !release.equals(Release.last()));
+    }
+
+    private static void upgradeFrom(Release release, Path directory) throws Exception {
         Program old = Program.ofBuild(release.jarDirectoryOrSkipTest()).withOptions(TIMEOUTS);
         Program current = Program.ofThisBuild().withOptions(TIMEOUTS);
         try (Cluster cluster = new Cluster(directory, new ExperimentPlan(3, old, current, 1, 1, Duration.ZERO, 1))) {
@@ -61,7 +78,7 @@ class FeatureLevelUpgradeTest {
                 // Each member has now run the new release at some time, but never all at once.
                 restartWithProgram(cluster, load, members.get(0), old);
                 restartWithProgram(cluster, load, members.get(2), current);
-                assertThat(fetchFeatureLevel(members.get(2))).isEqualTo(release.level);
+                assertThat(fetchFeatureLevel(members.get(2))).isEqualTo(release.level());
 
                 restartWithProgram(cluster, load, members.get(0), current);
                 for (Member member : members) {
@@ -89,7 +106,9 @@ class FeatureLevelUpgradeTest {
                     .atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(fetchStoreHashes(members))
                             .containsOnly(fetchStoreHashes(members).get(0)));
-            assertOldReleaseRefusesTheDirectory(members.get(0), old);
+            if (release.level() < FeatureLevel.SUPPORTED) {
+                assertOldReleaseRefusesTheDirectory(members.get(0), old);
+            }
         }
     }
 

@@ -5,10 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftConfig;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.File;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -25,10 +23,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests joining and leaving in a group that has a member of an earlier release, in a class loader of its own. */
-@Tag("extended")
+@Tag("exhaustive")
 class MixedLibraryGroupTest {
     @TempDir
     Path directory;
@@ -43,10 +41,10 @@ class MixedLibraryGroupTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"LEVEL_1", "LEVEL_2"}) // The releases without join and leave.
-    void released_member_works_as_leader_follower_and_seed(Release release) throws Exception {
+    @ValueSource(ints = {1, 2}) // The releases without join and leave.
+    void released_member_works_as_leader_follower_and_seed(int level) throws Exception {
         String oldAddress = freeAddress();
-        Object old = startReleasedMember(release, oldAddress);
+        Object old = startReleasedMember(Release.ofLevel(level), oldAddress);
         String newAddress = freeAddress();
         LibraryMember second = startMember(2, newAddress);
         LibraryMember third = startMember(3, "127.0.0.1:0");
@@ -121,9 +119,7 @@ class MixedLibraryGroupTest {
         stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
     }
 
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
+    private static String freeAddress() {
+        return "127.0.0.1:" + FreePort.next();
     }
 }

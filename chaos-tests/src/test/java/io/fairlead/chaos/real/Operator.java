@@ -49,12 +49,12 @@ final class Operator {
     /** Carries out a step, and checks the cluster. */
     void performStepAndVerify(Step step) throws Exception {
         switch (step) {
-            case START, START_4C4A150 -> {
+            case START, START_LEVEL_1, START_LEVEL_3, START_LAST_RELEASE -> {
                 bootstrap();
                 verifier.registerProbedService(randomRunningMember());
             }
             // Release 61e5d5b5 does not probe services on a member's host, so no probed service is registered.
-            case START_61E5D5B5 -> bootstrap();
+            case START_LEVEL_2 -> bootstrap();
             case UPGRADE -> upgrade();
             case UPGRADE_DIVERGED, UPGRADE_WITH_ALARM -> upgradeWithDivergedStores(step == Step.UPGRADE_WITH_ALARM);
             case BACKUP ->

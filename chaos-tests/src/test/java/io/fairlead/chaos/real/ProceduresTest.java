@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.kv.rocks.Directories;
@@ -16,14 +17,16 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests random sequences of operational procedures, such as backup, restore and upgrade, on real processes, while
+ * Tests sequences of operational procedures, such as backup, restore and upgrade, on real processes, while
  * clients write.
  *
- * <p>The {@code procedures.*} system properties are {@code seeds} (such as {@code 1-15}), {@code steps} (such as
+ * <p>The {@code procedures.*} system properties are {@code seeds} (such as {@code 1-15}, for random steps), {@code steps} (such as
  * {@code START,RESTORE,LOSE_DISK}), {@code length} (the number of steps), {@code build} (a directory with other jars),
  * {@code timeout} (seconds per wait) and {@code host} (a local address for the health-checked service).
  */
@@ -34,25 +37,54 @@ class ProceduresTest {
 
     private final Map<Optional<Path>, BuildLauncher> builds = new HashMap<>();
 
+    @Test
+    void fixed_sequences_include_every_step() {
+        assertThat(Stream.concat(
+                        Step.MAIN_SEQUENCE.stream(),
+                        Step.OTHER_SEQUENCES.stream().flatMap(List::stream)))
+                .contains(Step.values());
+    }
+
     @TestFactory
     Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_each_step(@TempDir Path scratch) {
-        assumeTrue(Shell.findMissingProgram("openssl", "etcdctl").isEmpty(), "openssl or etcdctl is not installed");
         return Stream.of(System.getProperty("procedures.seeds", "9").split(",", -1))
                 .map(range -> range.split("-", -1))
                 .flatMapToLong(
                         ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
-                .mapToObj(seed -> DynamicTest.dynamicTest("seed " + seed, () -> runStepsForSeed(seed, scratch)));
+                .mapToObj(seed ->
+                        DynamicTest.dynamicTest("seed " + seed, () -> runSteps(selectedSteps(seed), seed, scratch)));
     }
 
-    private void runStepsForSeed(long seed, Path scratch) throws Exception {
-        List<Step> steps = Optional.ofNullable(System.getProperty("procedures.steps"))
-                .map(names -> Stream.of(names.split(",", -1)).map(Step::valueOf).toList())
-                .orElseGet(() -> Step.sequenceForSeed(seed));
+    @TestFactory
+    @Tag("exhaustive")
+    @DisabledIfSystemProperty(named = "procedures.seeds", matches = ".*")
+    @DisabledIfSystemProperty(named = "procedures.steps", matches = ".*")
+    Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_all_other_steps(@TempDir Path scratch) {
+        return Step.OTHER_SEQUENCES.stream()
+                .map(steps -> DynamicTest.dynamicTest(steps.toString(), () -> runSteps(steps, 9, scratch)));
+    }
+
+    private static List<Step> selectedSteps(long seed) {
+        String names = System.getProperty("procedures.steps");
+        if (names != null) {
+            return Stream.of(names.split(",", -1)).map(Step::valueOf).toList();
+        }
+        return System.getProperty("procedures.seeds") == null ? Step.MAIN_SEQUENCE : Step.sequenceForSeed(seed);
+    }
+
+    private BuildLauncher launcherOf(Release release, Path scratch) throws Exception {
+        return getOrCreateLauncher(Optional.of(release.jarDirectoryOrSkipTest()), scratch);
+    }
+
+    private void runSteps(List<Step> steps, long seed, Path scratch) throws Exception {
+        assumeTrue(Shell.findMissingProgram("openssl", "etcdctl").isEmpty(), "openssl or etcdctl is not installed");
         BuildLauncher tested = getOrCreateLauncher(
                 Optional.ofNullable(System.getProperty("procedures.build")).map(Path::of), scratch);
         BuildLauncher first = switch (steps.get(0)) {
-            case START_4C4A150 -> getOrCreateLauncher(Optional.of(Release.LEVEL_1.jarDirectoryOrSkipTest()), scratch);
-            case START_61E5D5B5 -> getOrCreateLauncher(Optional.of(Release.LEVEL_2.jarDirectoryOrSkipTest()), scratch);
+            case START_LEVEL_1 -> launcherOf(Release.ofLevel(1), scratch);
+            case START_LEVEL_2 -> launcherOf(Release.ofLevel(2), scratch);
+            case START_LEVEL_3 -> launcherOf(Release.ofLevel(3), scratch);
+            case START_LAST_RELEASE -> launcherOf(Release.last(), scratch);
             default -> tested;
         };
         Path directory = Files.createTempDirectory("procedures-" + seed + "-");
@@ -83,8 +115,8 @@ class ProceduresTest {
 
     private static List<String> serverOptionsFor(List<Step> steps) {
         List<String> options = new ArrayList<>();
-        boolean startsWithRelease = steps.get(0) == Step.START_4C4A150 || steps.get(0) == Step.START_61E5D5B5;
-        // Both earlier releases block probes of loopback addresses by default.
+        boolean startsWithRelease = steps.get(0) == Step.START_LEVEL_1 || steps.get(0) == Step.START_LEVEL_2;
+        // These two releases block probes of loopback addresses by default.
         if (HOST.equals(LOOPBACK) && startsWithRelease) {
             options.add("--registry-check-allow=" + LOOPBACK);
         }

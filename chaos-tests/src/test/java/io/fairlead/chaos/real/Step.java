@@ -8,8 +8,10 @@ import java.util.SplittableRandom;
 /** A procedure from the operations manual, such as a backup or an upgrade, which {@link Operator} carries out. */
 enum Step {
     START,
-    START_4C4A150,
-    START_61E5D5B5,
+    START_LEVEL_1,
+    START_LEVEL_2,
+    START_LEVEL_3,
+    START_LAST_RELEASE,
     UPGRADE,
     /** The old release restores the members one by one before the upgrade, so that their stores differ. */
     UPGRADE_DIVERGED,
@@ -31,6 +33,17 @@ enum Step {
     FORCE_WITH_TOOL,
     FORCE_WITH_FLAG;
 
+    /** What CI runs for every commit. */
+    static final List<Step> MAIN_SEQUENCE = List.of(START_LAST_RELEASE, BACKUP, UPGRADE, REPLACE, RESTORE_OLDEST);
+
+    /** With {@link #MAIN_SEQUENCE}, these have every step. */
+    static final List<List<Step>> OTHER_SEQUENCES = List.of(
+            List.of(START, BACKUP_OF_WIPED_MEMBER, STALLED_BACKUP, RESTORE, RESTORE_REVISION),
+            List.of(START_LEVEL_3, UPGRADE, ADD, REMOVE, LOSE_DISK, FORCE_WITH_TOOL),
+            List.of(START_LEVEL_2, UPGRADE_DIVERGED, RESTORE_EACH),
+            List.of(START_LEVEL_2, UPGRADE_WITH_ALARM, RESTORE_WITH_MEMBER_MISSING),
+            List.of(START_LEVEL_1, UPGRADE, RESTORE_ALL, FORCE_WITH_FLAG));
+
     private static final int LENGTH = 4;
 
     /**
@@ -40,10 +53,12 @@ enum Step {
     static List<Step> sequenceForSeed(long seed) {
         List<Step> steps = new ArrayList<>(
                 switch (Math.floorMod(seed, 8)) {
-                    case 2 -> List.of(START_61E5D5B5, UPGRADE);
-                    case 4 -> List.of(START_4C4A150, UPGRADE);
-                    case 6 -> List.of(START_61E5D5B5, UPGRADE_DIVERGED);
-                    case 0 -> List.of(START_61E5D5B5, UPGRADE_WITH_ALARM);
+                    case 2 -> List.of(START_LEVEL_2, UPGRADE);
+                    case 4 -> List.of(START_LEVEL_1, UPGRADE);
+                    case 6 -> List.of(START_LEVEL_2, UPGRADE_DIVERGED);
+                    case 0 -> List.of(START_LEVEL_2, UPGRADE_WITH_ALARM);
+                    case 3 -> List.of(START_LEVEL_3, UPGRADE);
+                    case 5 -> List.of(START_LAST_RELEASE, UPGRADE);
                     default -> List.of(START);
                 });
         List<Step> choices = List.copyOf(EnumSet.range(BACKUP, FORCE_WITH_FLAG));

@@ -1,7 +1,6 @@
 package io.fairlead.chaos.real;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.chaos.real.nemesis.Nemeses;
 import io.fairlead.chaos.real.workload.Workloads;
@@ -11,25 +10,22 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests clusters that mix members of the released build and the current build. */
-@Tag("extended")
+@Tag("exhaustive")
 class UpgradeTest {
-    /** The directory in which CI puts the jars of the released build. */
-    private static final Path RELEASED = Path.of(System.getProperty("released", "target/released"));
 
     private static final Duration DURATION = Duration.ofSeconds(20);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    @BeforeEach
-    void assumeReleasedBuildExists() {
-        assumeTrue(
-                Files.isDirectory(RELEASED),
-                () -> RELEASED + " has no jars: .ci/fixtures makes them where the history has the released commit");
+    private static Program firstRelease() {
+        return Program.ofBuild(Release.ofLevel(0).jarDirectoryOrSkipTest());
     }
 
     @Test
@@ -44,10 +40,10 @@ class UpgradeTest {
                 .isTrue();
     }
 
-    @Test
-    void backup_of_the_released_build_is_restored_by_this_build() throws Exception {
-        // The first release cannot save a backup.
-        Program old = Program.ofBuild(Release.LEVEL_3.jarDirectoryOrSkipTest());
+    @ParameterizedTest
+    @MethodSource("releasesSinceLevel3")
+    void backup_of_the_released_build_is_restored_by_this_build(Release release) throws Exception {
+        Program old = Program.ofBuild(release.jarDirectoryOrSkipTest());
         ExperimentPlan plan = new ExperimentPlan(3, old, Program.ofThisBuild(), 10, 200, Duration.ofSeconds(1), 1);
 
         Report report =
@@ -56,8 +52,12 @@ class UpgradeTest {
         assertThat(report.allChecksPassed()).as(ExperimentSummary.of(report)).isTrue();
     }
 
+    static Stream<Release> releasesSinceLevel3() {
+        return Release.all().stream().filter(release -> release.level() >= 3);
+    }
+
     private static ExperimentPlan newUpgradePlan(long seed) {
-        return new ExperimentPlan(3, Program.ofBuild(RELEASED), Program.ofThisBuild(), 10, 200, DURATION, seed);
+        return new ExperimentPlan(3, firstRelease(), Program.ofThisBuild(), 10, 200, DURATION, seed);
     }
 
     /** An upgraded store contains data that the released build cannot read. */
@@ -68,13 +68,13 @@ class UpgradeTest {
             cluster.startAll();
             cluster.awaitServing();
             Member member = cluster.members().get(0);
-            for (Program build : List.of(Program.ofThisBuild(), Program.ofBuild(RELEASED), Program.ofThisBuild())) {
+            for (Program build : List.of(Program.ofThisBuild(), firstRelease(), Program.ofThisBuild())) {
                 member.stop();
                 member.setProgram(build);
                 member.start();
                 Condition isServingOrExited = () -> member.isServing() || !member.isRunning();
                 assertThat(isServingOrExited.awaitTrue(TIMEOUT)).isTrue();
-                assertThat(member.isRunning()).isEqualTo(!build.equals(Program.ofBuild(RELEASED)));
+                assertThat(member.isRunning()).isEqualTo(!build.equals(firstRelease()));
             }
             assertThat(Files.readString(member.logFile())).contains("the store cannot be opened");
         }

@@ -11,6 +11,8 @@ import io.fairlead.chaos.workload.Subject;
 import java.io.IOException;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,12 +29,18 @@ class LeaderJobsSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("extended")
     void jobs_finish_their_work_without_a_false_alarm_and_a_second_run_has_the_same_events(long seed)
             throws IOException {
         SimulationResult first = simulate(seed);
 
         assertThat(first.failure().map(FailureReport::text)).isEmpty();
         assertThat(simulate(seed).hash()).isEqualTo(first.hash());
+    }
+
+    @Test
+    void jobs_finish_their_work_with_the_first_seed() throws IOException {
+        assertThat(simulate(0).failure().map(FailureReport::text)).isEmpty();
     }
 
     private static SimulationResult simulate(long seed) throws IOException {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -26,6 +27,7 @@ class RegistrySimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("extended")
     void all_rules_hold_and_a_second_run_has_the_same_events(long seed) {
         Scenario scenario = RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE);
 
@@ -34,6 +36,15 @@ class RegistrySimulationTest {
         assertThat(first.failure().map(FailureReport::text)).isEmpty();
         assertThat(first.acknowledged()).as("requests that were answered").isGreaterThan(50);
         assertThat(RegistrySimulation.run(scenario, false).hash()).isEqualTo(first.hash());
+    }
+
+    @Test
+    void all_rules_hold_with_and_without_deployments() {
+        for (long seed : List.of(503058, 3, 11)) {
+            Scenario scenario = RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE);
+            assertThat(RegistrySimulation.run(scenario, false).failure().map(FailureReport::text))
+                    .isEmpty();
+        }
     }
 
     /** If a change of the simulation makes a case disappear, find a seed for it in the totals of {@code chaos simulate}. */

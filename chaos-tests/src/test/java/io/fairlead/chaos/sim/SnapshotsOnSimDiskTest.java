@@ -11,6 +11,7 @@ import io.fairlead.raft.storage.FileStores;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Minimal regression tests for snapshot storage bugs that the simulator can trigger. */
@@ -158,6 +159,7 @@ class SnapshotsOnSimDiskTest {
 
     /** Whichever unsynced writes are lost, the resumed transfer must produce an intact snapshot. */
     @Test
+    @Tag("extended")
     void snapshot_fetch_resumes_from_synced_data_after_a_power_loss() throws IOException {
         byte[] content = new byte[20 << 20];
         new java.util.Random(1).nextBytes(content);

@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDB;
 
 /** The contract on clients of three servers with TLS and authentication, and what only clients meet. */
+@Tag("extended")
 class ConnectedStoreTest extends StoreContract {
     private SecureServers servers;
     private String token;
@@ -191,7 +192,6 @@ class ConnectedStoreTest extends StoreContract {
 
     /** Each server has the fault in turn, until the client has had to move. */
     @ParameterizedTest
-    @Tag("extended")
     @ValueSource(strings = {"stop", "kill", "pause", "isolate"})
     void lock_and_watch_outlast_a_fault_of_the_server(String fault) throws Exception {
         Recorder listener = new Recorder();
@@ -224,7 +224,6 @@ class ConnectedStoreTest extends StoreContract {
     }
 
     @Test
-    @Tag("extended")
     void lock_request_does_not_wait_for_a_server_that_hangs() {
         List<EmbeddedMember> members = servers.members;
         members.get(1).stop();

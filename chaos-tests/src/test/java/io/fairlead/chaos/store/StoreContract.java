@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
@@ -147,6 +148,7 @@ abstract class StoreContract {
     }
 
     @Test
+    @Tag("extended")
     void largest_values_and_transactions_are_accepted_and_listed() {
         String value = "v".repeat(1 << 20);
         assertThat(first.transaction()
@@ -215,6 +217,7 @@ abstract class StoreContract {
     }
 
     @Test
+    @Tag("extended")
     void entries_and_locks_end_with_their_lifetime_or_their_process() {
         StoreMap<String> theirs = second.map(name, Codec.STRING);
         theirs.withLifetime(Lifetime.of(Duration.ofSeconds(1))).put("brief", "");
@@ -234,6 +237,7 @@ abstract class StoreContract {
     }
 
     @Test
+    @Tag("extended")
     void slow_listener_gets_every_change_once_and_delays_nothing_else() throws Exception {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         Recorder listener = new Recorder() {
@@ -268,6 +272,7 @@ abstract class StoreContract {
     }
 
     @Test
+    @Tag("extended")
     void contended_lock_has_one_holder_and_rising_tokens() {
         List<Long> tokens = Collections.synchronizedList(new ArrayList<>());
         AtomicInteger holders = new AtomicInteger();
@@ -342,6 +347,7 @@ abstract class StoreContract {
     }
 
     @Test
+    @Tag("extended")
     void dead_members_show_before_and_during_an_outage() throws Exception {
         await(() -> first.clusterStatus().failureTolerance() == 1
                 && first.status().problem().isEmpty());

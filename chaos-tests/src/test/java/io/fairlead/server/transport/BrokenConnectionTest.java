@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the server closes connections with malformed input and keeps serving other clients. */
+@Tag("extended")
 class BrokenConnectionTest {
     private static final String KEY = "the key";
     private static final int CONNECTIONS = 300;

@@ -19,6 +19,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class GrpcConnectionTest {
@@ -317,6 +318,7 @@ class GrpcConnectionTest {
     }
 
     @Test
+    @Tag("extended")
     void out_of_order_responses_match_their_calls() throws Http2Exception {
         for (int i = 0; i < 1000; i++) {
             startCall(Operation.PUT, 1, "c" + i);

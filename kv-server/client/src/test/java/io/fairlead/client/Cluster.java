@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.fairlead.client.FairleadException.Reason;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import java.time.Duration;
@@ -21,7 +22,7 @@ final class Cluster implements AutoCloseable {
     private final List<FairleadClient> clients = new ArrayList<>();
 
     Cluster(int members, String... options) {
-        kv = EmbeddedKv.builder().members(members).options(options).start();
+        kv = TestFlags.cluster(members, options).start();
     }
 
     HttpTester http() {

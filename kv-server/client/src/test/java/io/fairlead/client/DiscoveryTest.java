@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -143,6 +144,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void large_document_arrives_whole_and_survives_a_new_subscription() {
         String content = "\u4e2d\\ \u2028\t\ud83d\ude00\r\n".repeat(100_000);
         FairleadClient client = cluster.client();
@@ -158,6 +160,7 @@ class DiscoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void no_snapshot_has_a_part_of_a_release() throws Exception {
         cluster.register("a", "1");
         cluster.register("b", "1");
@@ -194,7 +197,7 @@ class DiscoveryTest {
 
         eventually(() -> assertThat(client.document("weight").content()).isEqualTo("150"));
         assertThat(seen)
-                .isSortedAccordingTo(Comparator.comparing(Snapshot::revision))
+                .isSortedAccordingTo(Comparator.comparingLong(Snapshot::revision))
                 .allSatisfy(snapshot -> {
                     double weight = Double.parseDouble(
                             snapshot.document(client.name("weight")).content());

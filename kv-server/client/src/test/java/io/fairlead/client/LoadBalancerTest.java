@@ -17,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -56,6 +57,7 @@ class LoadBalancerTest {
         "SOURCE_IP_PORT, 0.25, 0.03",
         "LEAST_CONNECTIONS, 0.5, 0"
     })
+    @Tag("extended")
     void each_policy_gives_its_share(Policy policy, double share, double tolerance) {
         assertThat(shareOfA(builder().policy(policy).build())).isCloseTo(share, within(tolerance));
     }
@@ -103,6 +105,7 @@ class LoadBalancerTest {
     }
 
     @Test
+    @Tag("extended")
     void failing_instance_is_avoided_for_longer_each_time() {
         LoadBalancer balancer = builder().zone("east").build();
         Instance a = instances.get(0);

@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class LostDataTest {
     }
 
     @Test
+    @Tag("extended")
     void client_starts_from_its_cache_if_the_cluster_has_lost_its_token() {
         AtomicReference<String> token = new AtomicReference<>("");
         try (Cluster old = newCluster()) {
@@ -120,6 +122,7 @@ class LostDataTest {
     }
 
     @Test
+    @Tag("extended")
     void restore_does_not_replace_newer_data(@TempDir Path directory) throws IOException {
         Path backup = directory.resolve("backup.db");
         try (Cluster old = newCluster();
@@ -151,6 +154,7 @@ class LostDataTest {
     }
 
     @Test
+    @Tag("extended")
     void deletion_arrives_after_a_disconnection_and_a_compaction() throws IOException {
         try (Cluster cluster = newCluster()) {
             for (boolean compacts : List.of(false, true)) {

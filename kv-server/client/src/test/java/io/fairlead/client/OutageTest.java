@@ -26,6 +26,7 @@ class OutageTest {
     Path cache;
 
     @Test
+    @Tag("extended")
     void view_resumes_on_another_member_after_a_kill_or_a_partition() {
         try (Cluster cluster = new Cluster(3)) {
             cluster.register("orders", "0");
@@ -61,6 +62,7 @@ class OutageTest {
     }
 
     @Test
+    @Tag("extended")
     void application_starts_from_its_cache_and_registers_when_the_cluster_is_back() throws IOException {
         try (Cluster cluster = new Cluster(1)) {
             cluster.register("billing", "1");
@@ -157,6 +159,7 @@ class OutageTest {
     }
 
     @Test
+    @Tag("extended")
     void heartbeat_repairs_an_overwritten_registration_and_keeps_overrides() {
         try (Cluster cluster = new Cluster(1)) {
             FairleadClient client = cluster.client();

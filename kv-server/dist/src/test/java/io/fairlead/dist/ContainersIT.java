@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 /** Runs the image's contents as the Compose file and the Helm chart describe. */
-@Tag("extended")
+@Tag("exhaustive")
 class ContainersIT {
     private static final String DATA = "/var/lib/fairlead/data";
     private static final String SECURE = "tls.clients=tls,tls.peers=tls,auth.secret=root,backup.claim=backups";

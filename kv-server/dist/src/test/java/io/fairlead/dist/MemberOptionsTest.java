@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +30,7 @@ class MemberOptionsTest {
         "-XX:+UseSerialGC -XX:SurvivorRatio=3 -Xmx4g, '', +UseG1GC MaxHeapSize=4294967296",
         "-XX:+UseParallelGC -XX:SurvivorRatio=3, '', +UseParallelGC"
     })
+    @Tag("extended")
     void options_of_the_operator_override_the_defaults(String file, String variable, String expected) throws Exception {
         Files.createSymbolicLink(home.resolve("lib"), Path.of("src/dist/lib").toAbsolutePath());
         Files.writeString(

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the Grafana dashboard and Prometheus alerts in the distribution. */
+@Tag("extended")
 class MonitoringTest {
     private static final Path MONITORING = Path.of("src/dist/monitoring");
     private static final Path CASES = Path.of("src/test/resources/monitoring/alerts-test.yml");
@@ -56,7 +57,6 @@ class MonitoringTest {
     }
 
     @Test
-    @Tag("extended")
     void alert_rules_pass_their_promtool_tests() throws Exception {
         assumeTrue(
                 Files.isExecutable(Path.of("/usr/bin/promtool")), "there is no promtool: apt-get install prometheus");

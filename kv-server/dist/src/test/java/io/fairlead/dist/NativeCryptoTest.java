@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which ciphers a member without the optimizing compiler uses. Each test needs its own process. */
 @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+@Tag("extended")
 class NativeCryptoTest {
     private static final String JAR = "AmazonCorrettoCryptoProvider";
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the services of the registry demo against a single member. */
@@ -80,6 +81,7 @@ class RegistryDemoServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void services_registered_through_rest_and_eureka_discover_each_other() throws IOException {
         startOrders("orders-1");
         startPayments();

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -57,6 +58,7 @@ class ConcurrentUpdatesTest {
     }
 
     @Test
+    @Tag("extended")
     void etcd2_concurrent_appends_each_create_a_key() {
         runConcurrently(80, i -> http.send("POST", "/v2/keys/queue?value=" + i));
 
@@ -64,6 +66,7 @@ class ConcurrentUpdatesTest {
     }
 
     @Test
+    @Tag("extended")
     void nacos_contended_publications_and_removals_all_succeed() {
         List<String> responses = runConcurrently(
                 80,
@@ -135,6 +138,7 @@ class ConcurrentUpdatesTest {
     }
 
     @Test
+    @Tag("extended")
     void writes_need_no_permission_on_keys_that_the_adapter_only_compares() {
         try (EmbeddedKv kv = EmbeddedKv.builder().options("--enable-v2").start()) {
             AdapterSupport.eventually(

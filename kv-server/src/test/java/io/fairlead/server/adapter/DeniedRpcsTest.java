@@ -16,6 +16,7 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.rpc.Rpc;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -72,6 +73,7 @@ class DeniedRpcsTest {
 
     @ParameterizedTest
     @CsvSource({"anonymous,user name is empty", "limited,permission denied", "expired,invalid auth token"})
+    @Tag("extended")
     void every_adapter_rpc_rejects_unauthorized_callers(String callerKind, String rejection) throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder()
                         .options("--auth-token-ttl=" + (callerKind.equals("expired") ? 1 : 300))

@@ -8,6 +8,7 @@ import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.ClientProgram;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -31,7 +32,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests unmodified framework clients during a leader failure. Each runs in its own process, because their libraries
  * conflict.
  */
-@KvCluster(members = 3, options = "--election-timeout=1000")
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 @Timeout(400)
 @Tag("extended")
 class FrameworksTest {

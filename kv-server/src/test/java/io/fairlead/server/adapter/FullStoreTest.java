@@ -19,6 +19,7 @@ import io.fairlead.kv.proto.WatchResponse;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.api.proto.health.HealthCheckRequest;
 import io.fairlead.server.api.proto.health.HealthCheckResponse;
 import io.fairlead.server.api.proto.health.HealthCheckResponse.ServingStatus;
@@ -42,6 +43,7 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.ZooKeeper;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,11 +101,9 @@ class FullStoreTest {
     }
 
     @Test
+    @Tag("extended")
     void history_is_kept_while_it_fits_and_never_causes_a_rejection() throws InterruptedException {
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options(QUOTA, "--election-timeout=1000")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3, QUOTA).start()) {
             EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, leader);
             overwriteKeyRepeatedly(follower, 20, 1, 100_000);
@@ -159,6 +159,7 @@ class FullStoreTest {
     }
 
     @Test
+    @Tag("extended")
     void full_store_allows_session_resumption_and_deletes_and_recovers_when_space_is_freed() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.builder().options(QUOTA).start()) {
             EmbeddedMember member = kv.members().get(0);

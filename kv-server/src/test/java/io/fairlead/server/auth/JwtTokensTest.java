@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.Base64;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -82,6 +83,7 @@ class JwtTokensTest {
 
     @ParameterizedTest
     @CsvSource({"RS256,RSA", "PS512,RSA", "ES256,P-256", "ES384,P-384", "EdDSA,Ed25519"})
+    @Tag("extended")
     void token_signed_with_the_private_key_is_verified_with_the_public_key(String method, String kind)
             throws Exception {
         KeyPair pair = generateKeyPair(kind);
@@ -146,6 +148,7 @@ class JwtTokensTest {
     }
 
     @Test
+    @Tag("extended")
     void invalid_jwt_options_get_descriptive_errors() throws Exception {
         Path rsa = writePem("rsa", generateKeyPair("RSA").getPrivate());
         Path text = Files.writeString(directory.resolve("text"), "no key");

@@ -11,6 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests bcrypt password hashing and the queue of pending password checks. */
@@ -53,6 +54,7 @@ class PasswordHasherTest {
 
     /** Running bcrypt separately for each of the 1,000 requests would exceed the test's timeout. */
     @Test
+    @Tag("extended")
     void queued_requests_with_the_same_password_share_one_check() throws Exception {
         ByteString hash = awaitResult(new PasswordHasher(13).hashPassword("here", () -> false, "secret"));
         List<CompletableFuture<Boolean>> checks = new ArrayList<>();
@@ -92,6 +94,7 @@ class PasswordHasherTest {
     }
 
     @Test
+    @Tag("extended")
     void burst_from_one_host_does_not_starve_other_hosts() throws Exception {
         // The hashing threads block on this future until all requests are queued.
         CompletableFuture<Boolean> isCancelled = new CompletableFuture<>();

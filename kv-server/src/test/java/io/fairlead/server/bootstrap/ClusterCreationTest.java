@@ -11,6 +11,7 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.Settings;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.members.InitialStoreQuery;
 import io.fairlead.server.members.PeerQuery;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,7 +64,8 @@ class ClusterCreationTest {
                         + IntStream.range(0, size)
                                 .mapToObj(i -> "n" + i + "=" + peerUrl(i))
                                 .collect(Collectors.joining(",")),
-                "--bcrypt-cost=4");
+                "--bcrypt-cost=4",
+                TestFlags.STABLE_LEADER);
         return Settings.parse(Stream.concat(common, Stream.of(flags)).toArray(String[]::new));
     }
 
@@ -139,6 +142,7 @@ class ClusterCreationTest {
     }
 
     @Test
+    @Tag("extended")
     void replaced_disk_resynchronizes_although_the_peers_are_down_and_the_backup_is_gone() throws IOException {
         String[] flags = {backupFlag(""), passwordFlag("\uFEFFs3 cret\r\n")};
         IntStream.range(0, 3).forEach(member -> start(member, 3, flags));
@@ -163,6 +167,7 @@ class ClusterCreationTest {
     }
 
     @Test
+    @Tag("extended")
     void cluster_is_created_when_all_members_have_the_same_password() throws IOException {
         start(0, 3, passwordFlag("other"));
         start(1, 3);
@@ -181,6 +186,7 @@ class ClusterCreationTest {
     }
 
     @Test
+    @Tag("extended")
     void password_replaces_that_of_the_backup_and_a_restart_repeats_neither() throws IOException {
         String[] flags = {backupFlag("old", passwordFlag("old")), passwordFlag("new")};
         start(0, 1, flags);

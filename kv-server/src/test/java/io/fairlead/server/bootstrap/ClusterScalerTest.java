@@ -9,6 +9,7 @@ import io.fairlead.kv.proto.Member;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -57,6 +58,7 @@ class ClusterScalerTest {
             running.put(
                     member,
                     Server.start(Settings.parse(
+                            TestFlags.STABLE_LEADER,
                             "--name=n" + member,
                             "--data-dir=" + directory.resolve("n" + member),
                             "--listen-client-urls=" + url(member),

@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -128,6 +129,7 @@ class EmptyMemberTest {
     }
 
     @Test
+    @Tag("extended")
     void member_that_starts_before_its_separately_restored_peers_joins_them_and_accepts_their_tokens()
             throws IOException {
         Path backup = createBackupWithAuthEnabled();
@@ -157,6 +159,7 @@ class EmptyMemberTest {
     }
 
     @Test
+    @Tag("extended")
     void added_member_joins_only_with_the_token_of_the_cluster() throws IOException {
         startMember(0, initialClusterOption(0));
         sendExpectingOk(0, "PUT", "/v1/kv/a", "kept");
@@ -192,6 +195,7 @@ class EmptyMemberTest {
     }
 
     @Test
+    @Tag("extended")
     void empty_member_that_starts_first_at_the_address_of_another_returns_as_itself() throws IOException {
         IntStream.range(0, 3).forEach(member -> startMember(member, initialClusterOption(0, 1, 2)));
         awaitReady(0);
@@ -216,6 +220,7 @@ class EmptyMemberTest {
     }
 
     @Test
+    @Tag("extended")
     void members_that_must_not_create_a_cluster_wait_for_their_peers_and_stop_if_those_are_empty() {
         String guard = "--initial-require-auth";
         assertThatThrownBy(() -> startMember(0, initialClusterOption(0), guard))

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.Settings;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.process.FreePort;
 import io.fairlead.server.members.JoinInfo;
 import java.io.IOException;
@@ -20,10 +21,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests members that restart at each other's peer addresses. */
+@Tag("extended")
 class ExchangedAddressesTest {
     @TempDir
     Path directory;
@@ -47,6 +50,7 @@ class ExchangedAddressesTest {
                 .collect(Collectors.joining(","));
         for (int i = 0; i < 3; i++) {
             running.add(Server.start(Settings.parse(
+                    TestFlags.STABLE_LEADER,
                     "--name=n" + i,
                     "--data-dir=" + directory.resolve("n" + i),
                     "--listen-client-urls=http://127.0.0.1:" + ports.get(i),

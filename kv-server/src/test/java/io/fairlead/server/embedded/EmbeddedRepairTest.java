@@ -9,6 +9,7 @@ import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.Server;
 import io.fairlead.server.StartException;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.bootstrap.StoreFaults;
 import io.fairlead.server.replica.RefusedException;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a server inside an application repairs itself, and reports what it cannot repair. */
@@ -24,10 +26,8 @@ class EmbeddedRepairTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static EmbeddedKv startWithKey(int members) {
-        EmbeddedKv kv = EmbeddedKv.builder()
-                .members(members)
-                .options("--initial-corrupt-check=true", "--election-timeout=1000")
-                .start();
+        EmbeddedKv kv =
+                TestFlags.cluster(members, "--initial-corrupt-check=true").start();
         assertThat(mapOf(kv.members().get(0)).put("a", "right")).succeedsWithin(TIMEOUT);
         return kv;
     }
@@ -53,6 +53,7 @@ class EmbeddedRepairTest {
     }
 
     @Test
+    @Tag("extended")
     void corrupt_store_is_repaired_at_the_start() throws IOException {
         try (EmbeddedKv kv = startWithKey(3)) {
             EmbeddedMember member = kv.members().get(0);
@@ -79,6 +80,7 @@ class EmbeddedRepairTest {
     }
 
     @Test
+    @Tag("extended")
     void diverged_store_is_repaired_while_running_and_its_watches_are_told() {
         try (EmbeddedKv kv = startWithKey(3)) {
             EmbeddedMember member = kv.members().get(0);
@@ -119,6 +121,7 @@ class EmbeddedRepairTest {
     }
 
     @Test
+    @Tag("extended")
     void removal_reaches_the_application() {
         try (EmbeddedKv kv = startWithKey(3)) {
             EmbeddedMember member = kv.members().get(0);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.fairlead.server.TestFlags;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests an embedded cluster whose members are killed, paused or partitioned. */
-@KvCluster(members = 3)
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 class KvClusterTest {
     private static final ByteSequence KEY = bytes("greeting");
 

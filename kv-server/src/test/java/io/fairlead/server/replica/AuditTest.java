@@ -28,6 +28,7 @@ import io.fairlead.server.TestMember;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -186,6 +187,7 @@ class AuditTest {
     }
 
     @Test
+    @Tag("extended")
     void audit_log_is_rotated_at_its_size_limit() throws Exception {
         String key = "k".repeat(900);
         try (TestMember member = new TestMember(

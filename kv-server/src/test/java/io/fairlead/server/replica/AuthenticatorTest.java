@@ -56,7 +56,7 @@ class AuthenticatorTest {
     @Test
     void all_protocols_accept_only_the_right_password_and_audit_each_attempt() throws Exception {
         Path audit = directory.resolve("audit.log");
-        try (TestMember member = new TestMember("--audit-log-path=" + audit, "--bcrypt-cost=4")) {
+        try (TestMember member = new TestMember("--audit-log-path=" + audit)) {
             HttpTester http = new HttpTester(member.port());
             http.send("POST", "/v3/auth/user/add", "{\"name\":\"cert\",\"options\":{\"no_password\":true}}");
             AdapterSupport.enableAuthentication(http);
@@ -85,7 +85,7 @@ class AuthenticatorTest {
     void login_is_audited_with_its_user_or_token_and_never_as_anonymous() throws Exception {
         Path audit = directory.resolve("audit.log");
         String token;
-        try (TestMember member = new TestMember("--audit-log-path=" + audit, "--bcrypt-cost=4")) {
+        try (TestMember member = new TestMember("--audit-log-path=" + audit)) {
             HttpTester http = new HttpTester(member.port());
             AuthFixture teams = AuthFixture.enableAuth(http).addUser("ann");
             List.of("etcd", "http", "nacos").forEach(protocol -> teams.setAnonymousRole(protocol, "ann"));

@@ -7,6 +7,7 @@ import io.fairlead.server.replica.FloodGate.Ticket;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -97,6 +98,7 @@ class FloodGateTest {
     }
 
     @Test
+    @Tag("extended")
     void write_window_grows_with_round_trip_time() {
         roundTrip = 50 * MILLISECOND;
         Client burst = new Client(4000);
@@ -105,6 +107,7 @@ class FloodGateTest {
     }
 
     @Test
+    @Tag("extended")
     void packet_retransmissions_do_not_collapse_the_write_window() {
         roundTrip = 50 * MILLISECOND;
         packetLossInterval = 100;

@@ -3,50 +3,30 @@ package io.fairlead.server.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.fairlead.kv.KvError;
+import io.fairlead.server.CapturedLog;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 class JobHealthTest {
     private final Throwable failure = new CompletionException(RefusedException.of(KvError.CORRUPT, "broken"));
-    private final Logger logger = (Logger) LoggerFactory.getLogger(LeaderJobs.class);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
+
+    @RegisterExtension
+    final CapturedLog log = new CapturedLog(LeaderJobs.class.getName(), Level.INFO);
+
     private long term = 1;
     private long nanos = -5;
     private final JobHealth health =
             new JobHealth("sample", () -> term, () -> nanos, Clock.fixed(Instant.ofEpochMilli(77), ZoneOffset.UTC));
 
-    @BeforeEach
-    void captureLog() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void restoreLog() {
-        logger.detachAppender(log);
-        logger.setLevel(null);
-    }
-
     private List<String> lines() {
-        return log.list.stream()
-                .map(Object::toString)
-                .filter(line -> line.contains("job=sample"))
-                .toList();
+        return log.linesWith("job=sample");
     }
 
     private void advanceSeconds(long seconds) {

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -30,6 +31,7 @@ class HelpTextTest {
 
     @ParameterizedTest
     @EnumSource(Program.class)
+    @Tag("extended")
     void help_names_every_setting(Program program) {
         for (Option setting : OptionTable.ALL) {
             assertThat(HelpText.help(program)).contains(setting.label());

@@ -21,6 +21,7 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 import org.bouncycastle.util.io.pem.PemObject;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +53,7 @@ class CertifiedKeyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"rsa2048", "ecp256", "ecp384", "ed25519"})
+    @Tag("extended")
     void keys_of_each_algorithm_are_read_in_pkcs8_and_traditional_format(Algorithm algorithm) throws Exception {
         X509Bundle other = certificates.issueCertificate("other", builder -> builder.algorithm(algorithm));
 

@@ -3,9 +3,8 @@ package io.fairlead.server.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.Level;
+import io.fairlead.server.CapturedLog;
 import io.fairlead.server.common.JitCompiler;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
@@ -37,7 +36,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,53 +45,45 @@ import javax.net.ssl.SSLSocket;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 
 /** Tests certificate validation and reloading on real TLS sockets. */
 class TlsPortTest {
     private static final int TIMEOUT_MILLIS = 60_000;
+
+    @RegisterExtension
+    final CapturedLog log = new CapturedLog(TlsPortTest.class.getPackageName(), Level.WARN);
 
     @TempDir
     Path directory;
 
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ExecutorService handshakes = Executors.newSingleThreadExecutor();
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
     private Certificates certificates;
 
     @BeforeEach
     void createCertificates() throws Exception {
         certificates = new Certificates(directory, "authority");
         certificates.issueCertificate("server");
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger().addAppender(log);
     }
 
     @AfterEach
-    void detachLogAndStopThreads() {
-        logger().detachAppender(log);
-        // A handshake that is still failing would otherwise be logged during the next test.
+    void stopThreads() throws InterruptedException {
         loop.shutdownGracefully(0, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS).syncUninterruptibly();
         handshakes.shutdown();
-    }
-
-    private static Logger logger() {
-        return (Logger) LoggerFactory.getLogger(TlsPortTest.class.getPackageName());
-    }
-
-    private List<String> logMessages() {
-        return log.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        assertThat(handshakes.awaitTermination(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
+                .isTrue();
     }
 
     private void awaitLogMessage(String... parts) {
         Awaitility.await()
                 .atMost(Duration.ofMillis(TIMEOUT_MILLIS))
-                .untilAsserted(() -> assertThat(logMessages())
+                .untilAsserted(() -> assertThat(log.messages())
                         .anySatisfy(line -> assertThat(line).contains(parts)));
     }
 
@@ -181,6 +171,7 @@ class TlsPortTest {
     }
 
     @Test
+    @Tag("extended")
     void mutual_tls_requires_a_certificate_from_the_trusted_ca() throws Exception {
         int port = startEchoServer(buildTlsRules(true, List.of(), List.of(), ""));
         Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
@@ -218,6 +209,7 @@ class TlsPortTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
+    @Tag("extended")
     void revoked_certificate_is_rejected_on_new_connections(String version) throws Exception {
         X509Bundle alice = certificates.issueCertificate("alice");
         // Reusing this context makes the client try TLS session resumption.
@@ -239,6 +231,7 @@ class TlsPortTest {
     }
 
     @Test
+    @Tag("extended")
     void only_allowed_common_names_and_host_names_are_accepted() throws Exception {
         SSLContext alice = certificates.clientContext(
                 certificates.issueCertificate("alice", builder -> builder.addSanDnsName("a.example")));
@@ -320,7 +313,7 @@ class TlsPortTest {
 
         assertTlsConnectionWorks(port, certificates.clientContext());
         assertTlsConnectionWorks(port, certificates.clientContext());
-        assertThat(logMessages().stream().filter(line -> line.startsWith("cannot reload changed TLS files")))
+        assertThat(log.messages().stream().filter(line -> line.startsWith("cannot reload changed TLS files")))
                 .singleElement()
                 .asString()
                 .contains("--cert-file " + certificates.certificateFile("server") + " contains no PEM data");
@@ -406,9 +399,7 @@ class TlsPortTest {
             awaitLogMessage("the remote side does not use TLS, which this port requires");
         }
 
-        assertThat(log.list.stream()
-                        .filter(event -> event.getLevel().isGreaterOrEqual(ch.qos.logback.classic.Level.WARN)))
-                .hasSize(1);
+        assertThat(log.messages()).hasSize(1);
     }
 
     @Test

@@ -45,6 +45,7 @@ import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -179,6 +180,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void one_port_serves_grpc_and_both_versions_of_http() throws Exception {
         TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
@@ -225,6 +227,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void port_that_is_listed_with_both_schemes_serves_both() throws Exception {
         TlsMember member = new TlsMember("n1");
         String address = "127.0.0.1:" + member.port;
@@ -290,6 +293,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void json_watch_over_http_2_is_cancelled_when_the_client_closes_it() throws Exception {
         TlsMember member = new TlsMember("n1");
         int plain = FreePort.next();
@@ -341,6 +345,7 @@ class TlsTest {
     }
 
     @Test
+    @Tag("extended")
     void cluster_with_peer_certificates_survives_a_leader_stop() throws Exception {
         List<TlsMember> three = List.of(new TlsMember("n1"), new TlsMember("n2"), new TlsMember("n3"));
         String cluster = String.join(
@@ -367,6 +372,7 @@ class TlsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("extended")
     void new_member_joins_a_cluster_with_peer_tls(boolean withCertificates) throws Exception {
         TlsMember first = new TlsMember("n1");
         TlsMember second = new TlsMember("n2");

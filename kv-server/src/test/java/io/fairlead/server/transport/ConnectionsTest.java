@@ -40,6 +40,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests HTTP/2 client connections: stream limits, pings, keepalive and graceful shutdown. */
@@ -75,6 +76,7 @@ class ConnectionsTest {
     }
 
     @Test
+    @Tag("extended")
     void client_that_cancels_many_calls_keeps_its_connection() throws Exception {
         HttpClient client = frames.newHttp2Client();
         HttpConnection first = null;

@@ -97,7 +97,11 @@ final class FrameClient {
                     boolean isTrailersOnly = response.headers().contains("grpc-status");
                     return new GrpcResponse(
                             body,
-                            isTrailersOnly ? response.getHeader("grpc-status") : response.getTrailer("grpc-status"),
+                            Objects.requireNonNullElse(
+                                    isTrailersOnly
+                                            ? response.getHeader("grpc-status")
+                                            : response.getTrailer("grpc-status"),
+                                    ""),
                             Objects.requireNonNullElse(response.getHeader("grpc-message"), ""));
                 }));
         for (Buffer piece : pieces) {

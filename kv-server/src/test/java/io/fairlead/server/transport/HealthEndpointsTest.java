@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -97,6 +98,7 @@ class HealthEndpointsTest {
     }
 
     @Test
+    @Tag("extended")
     void health_probe_exit_code_reflects_the_endpoint_status() throws Exception {
         // Retry, because the probe's own timeout can expire on an overloaded machine.
         AdapterSupport.eventually(

@@ -33,6 +33,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests streaming gRPC calls at the frame level: fragmentation, flow control, stalled readers and termination. */
@@ -374,6 +375,7 @@ class StreamingCallsTest {
     }
 
     @Test
+    @Tag("extended")
     void concurrent_senders_keep_the_message_order_of_each_stream() throws Exception {
         List<HttpClient> clients = List.of(frames.newHttp2Client(), frames.newHttp2Client());
         List<ClientCall> opened = new ArrayList<>();
@@ -445,6 +447,7 @@ class StreamingCallsTest {
     }
 
     @Test
+    @Tag("extended")
     void client_that_sends_without_reading_is_throttled_until_it_reads() throws Exception {
         HttpClient client = frames.newHttp2Client(new Http2Settings().setInitialWindowSize(1000));
         ClientCall paused = openCall(client, "Echo");

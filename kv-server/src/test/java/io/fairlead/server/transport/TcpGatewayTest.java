@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -118,6 +119,7 @@ class TcpGatewayTest {
     }
 
     @Test
+    @Tag("extended")
     void readiness_is_checked_with_a_client_certificate_or_on_another_port(@TempDir Path directory) throws Exception {
         Certificates ca = new Certificates(directory, "ca");
         SocketFactory tls = ca.clientContext(ca.issueCertificate("host")).getSocketFactory();

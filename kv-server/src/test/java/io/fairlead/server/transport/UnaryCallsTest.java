@@ -55,6 +55,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests unary gRPC calls at the frame level, including malformed requests and flow control. */
@@ -225,6 +226,7 @@ class UnaryCallsTest {
     }
 
     @Test
+    @Tag("extended")
     void response_batch_larger_than_the_flow_control_window_is_fully_delivered() throws Exception {
         HttpClient client = frames.newHttp2Client();
         for (int round = 0; round < 3; round++) {

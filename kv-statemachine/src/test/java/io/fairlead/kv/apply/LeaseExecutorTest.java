@@ -16,10 +16,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a crash during a lease revocation that is written in several RocksDB batches. */
+@Tag("extended")
 class LeaseExecutorTest {
     private static final int KEYS = 25_000;
 

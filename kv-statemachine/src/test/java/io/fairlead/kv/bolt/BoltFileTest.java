@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -168,6 +169,7 @@ class BoltFileTest {
 
     /** Reading may succeed, because only the snapshot's SHA-256 digest detects corruption inside values. */
     @Property(seed = "1", tries = 200)
+    @Tag("extended")
     void reading_a_randomly_corrupted_file_succeeds_or_reports_corruption(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         Path corrupt = Files.createTempFile("damaged", ".db");

@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ class BoltWriterTest {
     Path directory;
 
     @Property(seed = "1", tries = 40)
+    @Tag("extended")
     void random_buckets_survive_a_write_and_read_round_trip(@ForAll long seed) throws IOException {
         Path file = Files.createTempFile("buckets", ".db");
         try {

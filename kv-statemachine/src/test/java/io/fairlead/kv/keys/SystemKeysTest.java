@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SystemKeysTest {
@@ -59,6 +60,7 @@ class SystemKeysTest {
     }
 
     @Test
+    @Tag("extended")
     void no_other_main_source_of_any_module_declares_a_prefix() throws IOException {
         List<String> declaring = new ArrayList<>();
         Files.walkFileTree(Path.of(".."), new SimpleFileVisitor<>() {

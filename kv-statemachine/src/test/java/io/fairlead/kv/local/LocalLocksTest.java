@@ -18,6 +18,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -278,6 +279,7 @@ class LocalLocksTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("extended")
     void random_faults_never_give_two_holders_or_leave_the_lock_taken(Mode mode) {
         Random random = new Random(Long.getLong("locks.seed", 1));
         List<CompletableFuture<Optional<LockClaim>>> requests = new ArrayList<>();

@@ -13,6 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -98,6 +99,7 @@ class HotVersionCacheTest {
     /** With one key, readers race with nearly every write. With many keys, the cache's tables grow during the reads. */
     @ParameterizedTest
     @ValueSource(ints = {1, 300})
+    @Tag("extended")
     void concurrent_readers_never_see_a_torn_or_stale_version(int keys) throws Exception {
         long revisions = 300_000;
         AtomicLong published = new AtomicLong();

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class KvDatabaseTest {
     }
 
     @Test
+    @Tag("extended")
     void checkpoint_includes_a_write_that_started_an_automatic_flush() {
         KvDatabase db = KvDatabase.open(directory.resolve("db"), SMALL);
         try {

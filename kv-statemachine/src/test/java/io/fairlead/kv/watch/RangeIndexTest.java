@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.Tag;
 import net.jqwik.api.constraints.ByteRange;
 import net.jqwik.api.constraints.Size;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,7 @@ class RangeIndexTest {
     }
 
     @Property(seed = "1", tries = 300)
+    @Tag("extended")
     void lookup_returns_exactly_the_ranges_that_contain_the_key(
             @ForAll @Size(max = 200) List<@Size(2) byte @ByteRange(min = 0, max = 40) []> changes) {
         RangeIndex index = RangeIndex.EMPTY;

@@ -29,6 +29,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -47,6 +48,7 @@ class RangeWatchTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
+    @Tag("extended")
     void every_change_arrives_once_across_repairs_compactions_and_installs(long seed) throws IOException {
         Random random = new Random(seed);
         try (Member member = new Member(seed)) {
@@ -118,6 +120,7 @@ class RangeWatchTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4})
+    @Tag("extended")
     void snapshot_in_pages_is_complete_despite_writes_repairs_and_compactions(long seed) throws IOException {
         Random random = new Random(seed);
         try (Member member = new Member(seed)) {

@@ -27,6 +27,7 @@ import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 
 /**
  * Tests that each watcher receives its events exactly once and in order, under random operations on the store and the
@@ -70,6 +71,7 @@ class WatchPropertyTest {
     }
 
     @Property(seed = "1", tries = 20, edgeCases = EdgeCasesMode.NONE, shrinking = ShrinkingMode.OFF)
+    @Tag("extended")
     void every_watcher_receives_its_events_once_and_in_order(@ForAll long seed) throws IOException {
         Random random = new Random(seed);
         WatchLimits small = new WatchLimits(1 + random.nextInt(4), 100 + random.nextInt(900));

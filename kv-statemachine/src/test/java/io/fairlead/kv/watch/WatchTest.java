@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -354,6 +355,7 @@ class WatchTest {
     }
 
     @Test
+    @Tag("extended")
     void oversized_revision_is_delivered_in_fragments() {
         int megabyte = 1 << 20;
         stream.create(WatchSpec.of(prefixRange("k"), 0));

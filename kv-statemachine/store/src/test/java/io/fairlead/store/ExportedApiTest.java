@@ -10,9 +10,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Other libraries are relocated and not exported, so an application could not use their types. */
+@Tag("extended")
 class ExportedApiTest {
     private static final String API = "io.fairlead.store";
 

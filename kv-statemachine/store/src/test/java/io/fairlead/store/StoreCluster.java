@@ -2,16 +2,12 @@ package io.fairlead.store;
 
 import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.runtime.ForwardingTransport;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -24,13 +20,6 @@ import java.util.stream.IntStream;
 /** The members of a store in one JVM, on loopback ports. Members are numbered from 0. */
 final class StoreCluster implements AutoCloseable {
     static final Duration HANG_GUARD = Duration.ofSeconds(60);
-
-    /**
-     * Ports below the ephemeral range, so that no connection takes the port of a stopped member. Each test JVM has the
-     * range that kv-server's {@code FreePort} would give it, because the tests of both modules run at the same time.
-     */
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(15_000 + Integer.getInteger("fork", 0) % 8 * 2_000 + new Random().nextInt(1_500));
 
     private final Path root;
     private final int size;
@@ -74,6 +63,7 @@ final class StoreCluster implements AutoCloseable {
                 .address(address(member))
                 .peers(IntStream.range(0, size).mapToObj(this::address).toList())
                 .requestTimeout(HANG_GUARD)
+                .electionTimeout(Duration.ofSeconds(1)) // A busy machine must not cause an election.
                 .network(transport -> new ForwardingTransport(transport) {
                     @Override
                     public void send(long groupId, RaftMessage message) {
@@ -112,7 +102,7 @@ final class StoreCluster implements AutoCloseable {
     }
 
     String address(int member) {
-        return addresses.computeIfAbsent(member, any -> freeAddress());
+        return addresses.computeIfAbsent(member, any -> FreeAddress.next());
     }
 
     void move(int member, String address) {
@@ -153,17 +143,6 @@ final class StoreCluster implements AutoCloseable {
                 throw new AssertionError("the condition was not met in time");
             }
             LockSupport.parkNanos(10_000_000);
-        }
-    }
-
-    static String freeAddress() {
-        while (true) {
-            try (ServerSocket socket =
-                    new ServerSocket(NEXT_PORT.getAndIncrement(), 1, InetAddress.getLoopbackAddress())) {
-                return "127.0.0.1:" + socket.getLocalPort();
-            } catch (IOException e) {
-                // The port is in use, so try the next.
-            }
         }
     }
 

@@ -126,6 +126,7 @@ class StoreLockTest {
     }
 
     @Test
+    @Tag("extended")
     void closing_the_leader_notifies_its_holders_and_passes_their_locks_on() {
         try (StoreCluster cluster = StoreCluster.start(directory, 3, builder -> builder.leaseTtl(LONG_TTL))) {
             int leader = cluster.leader();

@@ -18,6 +18,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +120,7 @@ class StoreMapTest {
     }
 
     @Test
+    @Tag("extended")
     void entry_expires_but_not_early() {
         Duration ttl = Duration.ofMillis(1001);
         long start = System.nanoTime();

@@ -6,7 +6,6 @@ import static io.fairlead.store.RawKeys.put;
 import static io.fairlead.store.RawKeys.putAsync;
 import static io.fairlead.store.StoreCluster.HANG_GUARD;
 import static io.fairlead.store.StoreCluster.await;
-import static io.fairlead.store.StoreCluster.freeAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,7 +53,7 @@ class StoreMemberTest {
             String address = "127.0.0.1:" + used.getLocalPort();
             assertThat(failureOf(alone().restoreFrom(root.resolve("none"))::open))
                     .hasMessageContaining("does not exist");
-            assertThat(failureOf(alone().address(address).peers(freeAddress())::open))
+            assertThat(failureOf(alone().address(address).peers(FreeAddress.next())::open))
                     .hasMessageContaining(address);
             assertThat(failureOf(alone().address(address)::open)).hasMessageContaining(address);
         }
@@ -72,14 +72,14 @@ class StoreMemberTest {
         for (String address : List.of("a", "a:0", "a:70000", "http://a:1", "0.0.0.0:1", "[::]:1", "")) {
             assertThatThrownBy(() -> alone().address(address)).isInstanceOf(IllegalArgumentException.class);
         }
-        assertThatThrownBy(alone().peers(freeAddress())::open).hasMessageContaining("set address()");
+        assertThatThrownBy(alone().peers(FreeAddress.next())::open).hasMessageContaining("set address()");
         assertThat(root).isEmptyDirectory();
     }
 
     @Test
     void a_burst_without_a_leader_is_bounded_and_has_no_effect() {
         FairleadStore store =
-                alone().address(freeAddress()).peers(freeAddress()).open();
+                alone().address(FreeAddress.next()).peers(FreeAddress.next()).open();
         List<CompletableFuture<KvResult>> writes;
         CompletableFuture<Void> closedAgain;
         try (store) {
@@ -104,8 +104,8 @@ class StoreMemberTest {
 
     @Test
     void a_write_that_times_out_without_a_leader_has_a_known_outcome() {
-        try (FairleadStore store = alone().address(freeAddress())
-                .peers(freeAddress())
+        try (FairleadStore store = alone().address(FreeAddress.next())
+                .peers(FreeAddress.next())
                 .requestTimeout(Duration.ofMillis(50))
                 .open()) {
             StoreException failure = failureOf(() -> put(store, "a"));
@@ -115,6 +115,7 @@ class StoreMemberTest {
     }
 
     @Test
+    @Tag("extended")
     void writes_ride_out_a_failover_once_and_close_leaves_no_thread() {
         Set<Thread> before = threads();
         try (StoreCluster cluster = StoreCluster.start(root, 3)) {

@@ -7,7 +7,6 @@ import static io.fairlead.store.RawKeys.failureOfFuture;
 import static io.fairlead.store.RawKeys.put;
 import static io.fairlead.store.StoreCluster.HANG_GUARD;
 import static io.fairlead.store.StoreCluster.await;
-import static io.fairlead.store.StoreCluster.freeAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.kv.FeatureLevel;
@@ -20,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +30,7 @@ class StoreMembershipTest {
     Path root;
 
     @Test
+    @Tag("extended")
     void differing_lists_are_named_and_can_be_corrected() {
         try (StoreCluster cluster = new StoreCluster(root, 3, builder -> {})) {
             cluster.open(0, cluster.builder(0).peers(cluster.address(1)));
@@ -55,6 +56,7 @@ class StoreMembershipTest {
     }
 
     @Test
+    @Tag("extended")
     void members_survive_new_and_swapped_addresses_and_then_an_emptied_disk() throws IOException {
         try (StoreCluster cluster = StoreCluster.start(root, 3)) {
             put(cluster.store(0), "a");
@@ -62,7 +64,7 @@ class StoreMembershipTest {
             String first = cluster.address(0);
             cluster.move(0, cluster.address(1));
             cluster.move(1, first);
-            cluster.move(2, freeAddress());
+            cluster.move(2, FreeAddress.next());
             cluster.startAll();
             List<String> moved =
                     IntStream.range(0, 3).mapToObj(cluster::address).sorted().toList();

@@ -27,6 +27,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,6 +52,7 @@ class StoreRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void a_corrupt_store_is_kept_until_the_peers_can_replace_it() throws IOException {
         try (StoreCluster cluster = StoreCluster.start(root, 3)) {
             put(cluster.store(0), "a");
@@ -127,6 +129,7 @@ class StoreRecoveryTest {
     }
 
     @Test
+    @Tag("extended")
     void first_member_that_creates_a_second_store_after_losing_its_disk_stops() throws IOException {
         try (StoreCluster cluster = StoreCluster.start(root, 3)) {
             put(cluster.store(0), "a");

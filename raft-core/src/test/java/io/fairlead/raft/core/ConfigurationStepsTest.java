@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ class ConfigurationStepsTest {
     }
 
     @Test
+    @Tag("extended")
     void random_membership_changes_reach_their_target_with_overlapping_quorums() {
         SplitMix random = new SplitMix(5);
         Configuration current = parseMembers("1 2 3");

@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -20,6 +22,7 @@ class CoreSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("extended")
     void group_stays_safe_under_faults_and_makes_progress_afterward(long seed) {
         SplitMix choice = new SplitMix(seed ^ 0x5DEECE66DL);
         int size = 1 + (int) choice.nextBelow(5);
@@ -80,5 +83,10 @@ class CoreSimulationTest {
         }
         assertThat(new TreeSet<>(leader.state)).hasSameSizeAs(leader.state);
         assertThat(leader.reads).containsKey(readId);
+    }
+
+    @Test
+    void first_seeds_stay_safe_and_make_progress() {
+        seeds().limit(15).forEach(this::group_stays_safe_under_faults_and_makes_progress_afterward);
     }
 }

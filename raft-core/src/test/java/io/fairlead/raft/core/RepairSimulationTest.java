@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,6 +23,7 @@ class RepairSimulationTest {
 
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("extended")
     void data_lost_by_a_minority_is_restored(long seed) {
         SplitMix choice = new SplitMix(seed ^ 0x2545F4914F6CDD1DL);
         int size = 3 + (int) choice.nextBelow(4);
@@ -86,12 +89,18 @@ class RepairSimulationTest {
         assertThat(losses).isPositive();
     }
 
+    @Test
+    void first_seeds_restore_lost_data() {
+        seeds().limit(10).forEach(this::data_lost_by_a_minority_is_restored);
+    }
+
     /**
      * Disks are wiped even during bootstrap. This test checks only safety, because the cluster may be unable to
      * progress.
      */
     @ParameterizedTest(name = "seed {0}")
     @MethodSource("seeds")
+    @Tag("extended")
     void cluster_is_bootstrapped_at_most_once_despite_wiped_disks(long seed) {
         SplitMix choice = new SplitMix(seed ^ 0x6A09E667F3BCC909L);
         int size = 2 + (int) choice.nextBelow(4);

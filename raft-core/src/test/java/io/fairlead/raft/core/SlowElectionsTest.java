@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.raft.message.RequestVoteReply;
 import java.util.HashMap;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,6 +47,7 @@ class SlowElectionsTest {
 
     @ParameterizedTest
     @CsvSource({"200, 200, 200", "280, 280, 280", "1, 400, 400"})
+    @Tag("extended")
     void leader_is_elected_although_a_sync_takes_longer_than_the_timeout(long first, long second, long third) {
         for (int seed = 0; seed < 50; seed++) {
             ScriptedCluster cluster = ScriptedCluster.of(3);

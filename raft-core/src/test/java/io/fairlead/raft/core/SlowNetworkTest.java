@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,6 +80,7 @@ class SlowNetworkTest {
 
     @ParameterizedTest
     @CsvSource({"25, 50, 10, 3", "25, 50, 10, 2", "50, 100, 20, 3"})
+    @Tag("extended")
     void writes_on_a_slow_lossy_network_never_stall_for_five_seconds(
             int delay, int jitter, int lossPercent, int members) {
         for (int seed = 0; seed < 30; seed++) {

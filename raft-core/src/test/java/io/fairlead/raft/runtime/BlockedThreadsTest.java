@@ -25,6 +25,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -143,6 +144,7 @@ class BlockedThreadsTest {
     }
 
     @Test
+    @Tag("extended")
     void blocked_apply_and_handler_time_out_and_closing_ends_the_singleton_job() {
         FaultInjector faults = new FaultInjector();
         CompletableFuture<ByteBuffer> unblock = new CompletableFuture<>();

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.RaftConfig;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a slow snapshot does not block writes. */
+@Tag("extended")
 class ConcurrentSnapshotTest {
     private static final RaftConfig EVERY_50 = TestCluster.testConfigBuilder()
             .snapshotEveryEntries(50)

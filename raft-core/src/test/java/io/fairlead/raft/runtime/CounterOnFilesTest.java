@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +33,7 @@ class CounterOnFilesTest {
     Path directory;
 
     @Test
+    @Tag("extended")
     void writes_survive_restarts_snapshots_and_compactions() {
         long expected = 0;
         for (int processRun = 0; processRun < 3; processRun++) {
@@ -57,6 +59,7 @@ class CounterOnFilesTest {
     }
 
     @Test
+    @Tag("extended")
     void new_member_receives_a_snapshot_and_the_later_entries() {
         try (TestCluster cluster = TestCluster.startCluster(3, SMALL, directory)) {
             long leader = cluster.awaitLeader();

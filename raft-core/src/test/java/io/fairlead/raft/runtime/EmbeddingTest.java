@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -147,6 +148,7 @@ class EmbeddingTest {
     }
 
     @Test
+    @Tag("extended")
     void removed_member_notifies_its_listeners_and_stops() {
         try (TestCluster cluster =
                 TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {
@@ -182,6 +184,7 @@ class EmbeddingTest {
     }
 
     @Test
+    @Tag("extended")
     void removed_member_that_is_configured_to_keep_running_can_be_added_again() {
         try (TestCluster cluster = TestCluster.startCluster(
                 3, TestCluster.testConfigBuilder().stopsWhenRemoved(false).build())) {

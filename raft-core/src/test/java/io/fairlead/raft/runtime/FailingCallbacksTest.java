@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -155,6 +156,7 @@ class FailingCallbacksTest {
 
     @ParameterizedTest(name = "{0} throws {1}: {2}")
     @MethodSource("table")
+    @Tag("extended")
     void throwable_has_the_documented_effect(
             String method, Throwable failure, Expected expected, Consumer<FailingCallbacksTest> trigger) {
         if (expected == Expected.THROWN) {

@@ -9,6 +9,7 @@ import java.util.List;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,6 +29,7 @@ class FlightRecorderListenerTest {
     }
 
     @Test
+    @Tag("extended")
     void elections_step_downs_and_snapshots_are_recorded() throws Exception {
         try (Recording recording = new Recording();
                 TestCluster cluster =

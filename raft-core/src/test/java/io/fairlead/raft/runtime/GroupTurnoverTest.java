@@ -13,11 +13,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that opening and closing many groups leaks neither threads nor memory. */
 @Timeout(240)
+@Tag("extended")
 class GroupTurnoverTest {
     private static final int BATCHES = 20;
     private static final int GROUPS_PER_BATCH = 500;

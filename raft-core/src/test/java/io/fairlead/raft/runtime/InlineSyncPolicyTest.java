@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class InlineSyncPolicyTest {
@@ -130,6 +131,7 @@ class InlineSyncPolicyTest {
     }
 
     @Test
+    @Tag("extended")
     void group_with_several_voters_syncs_on_the_log_writer_thread_by_default() {
         assertThat(writeToThreeVoters(false)).noneMatch(member -> member.hasSyncedOnLoop);
     }

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks that retrying proposals across leader changes neither duplicates nor loses them. */
@@ -56,6 +57,7 @@ class LeaderChangesTest {
     }
 
     @Test
+    @Tag("extended")
     void no_proposal_is_applied_twice_or_lost_across_leader_changes() throws InterruptedException {
         try (TestCluster cluster =
                 TestCluster.startCluster(3, TestCluster.testConfigBuilder().build())) {

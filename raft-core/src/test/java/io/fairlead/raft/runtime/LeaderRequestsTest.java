@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code queryLeader} requests, which go to the leader without passing through the log. */
@@ -127,6 +128,7 @@ class LeaderRequestsTest {
     }
 
     @Test
+    @Tag("extended")
     void request_without_a_response_times_out() {
         RaftConfig config = TestCluster.testConfigBuilder()
                 .requestTimeout(Duration.ofSeconds(2))

@@ -15,11 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Checks that 1,000 groups share a few threads, and send only one heartbeat per node while they are idle. */
 @Timeout(240)
+@Tag("extended")
 class ManyGroupsTest {
     private static final int GROUPS = 1000;
     private static final int MEMBERS = 3;

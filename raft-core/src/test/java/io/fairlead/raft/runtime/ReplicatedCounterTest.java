@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the whole runtime with real threads, an in-memory network and in-memory disks. */
@@ -158,6 +159,7 @@ class ReplicatedCounterTest {
     }
 
     @Test
+    @Tag("extended")
     void empty_member_catches_up_by_a_snapshot_of_several_chunks() {
         RaftConfig config = TestCluster.testConfigBuilder()
                 .snapshotEveryEntries(50)

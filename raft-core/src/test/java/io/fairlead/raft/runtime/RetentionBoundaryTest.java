@@ -6,6 +6,7 @@ import io.fairlead.raft.message.SnapshotMeta;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,7 @@ class RetentionBoundaryTest {
 
     @ParameterizedTest(name = "restore of {0} minutes")
     @ValueSource(ints = {29, 31})
+    @Tag("extended")
     void old_snapshot_is_kept_for_30_minutes_while_a_peer_installs_it(int minutes) throws IOException {
         cluster.isolate(2);
         cluster.writeValues(1, 1, 10);

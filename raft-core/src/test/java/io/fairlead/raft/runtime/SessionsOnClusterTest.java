@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests client sessions on a cluster with real threads. */
@@ -162,6 +163,7 @@ class SessionsOnClusterTest {
     }
 
     @Test
+    @Tag("extended")
     void session_can_be_resumed_after_its_original_member_stops() {
         for (long id = 1; id <= 3; id++) {
             startMember(id);

@@ -22,6 +22,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -205,6 +206,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void transfer_resumes_after_a_broken_connection() throws IOException {
         disconnectAfter90Percent();
         wire.restoreConnection();
@@ -225,6 +227,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void transfer_resumes_after_a_restart_of_the_receiver() throws IOException {
         disconnectAfter90Percent();
         worker.close();
@@ -236,6 +239,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void transfer_resumes_after_a_restart_of_the_sender() throws IOException {
         disconnectAfter90Percent();
         startSender(UNLIMITED);
@@ -245,6 +249,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void newer_snapshot_replaces_a_partially_fetched_one() throws IOException {
         disconnectAfter90Percent();
         worker.close();
@@ -294,6 +299,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void partial_snapshot_corrupted_before_its_first_checkpoint_is_fetched_again() throws IOException {
         wire.stopsAfterBytes = BYTES / 4;
         startSnapshotFetch();
@@ -316,6 +322,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void slow_transfer_is_not_aborted_while_it_makes_progress() throws IOException {
         wire.bytesPerSecond = 10_000; // A full-size chunk takes 26 s at this rate, and the chunk timeout is 0.6 s.
         startSnapshotFetch();
@@ -335,6 +342,7 @@ class SnapshotTransferTest {
     }
 
     @Test
+    @Tag("extended")
     void receiver_observes_its_bandwidth_limit() throws IOException {
         startReceiver(1 << 20);
         assertThrottledTo(1 << 20);

@@ -42,7 +42,7 @@ final class ScriptedGroup implements RaftGroup<Answer<Long>>, Worker, Clock {
         HELD
     }
 
-    private record HeldProposal(ByteBuffer request, ProposalCallback<? super Answer<Long>> callback) {}
+    record HeldProposal(ByteBuffer request, ProposalCallback<? super Answer<Long>> callback) {}
 
     private record ScheduledTask(long atNanos, long number, Runnable task) {}
 

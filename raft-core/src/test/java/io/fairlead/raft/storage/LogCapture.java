@@ -6,7 +6,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 
-/** Captures the log output of an action. */
+/** Captures the log output of an action, without what the threads of other tests log meanwhile. */
 final class LogCapture {
     private LogCapture() {}
 
@@ -17,7 +17,17 @@ final class LogCapture {
     static String captureOutput(Action action) throws IOException {
         ByteArrayOutputStream output = new ByteArrayOutputStream();
         PrintStream before = System.err;
-        System.setErr(new PrintStream(output, true, UTF_8));
+        Thread caller = Thread.currentThread();
+        System.setErr(new PrintStream(output, true, UTF_8) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) {
+                if (Thread.currentThread().equals(caller)) {
+                    super.write(bytes, offset, length);
+                } else {
+                    before.write(bytes, offset, length);
+                }
+            }
+        });
         try {
             action.run();
         } finally {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,6 +83,7 @@ class LogSpaceTest {
 
     @ParameterizedTest
     @CsvSource({"140,0", "140,3", "140,30", "160,12"})
+    @Tag("extended")
     void idle_log_gives_back_the_space_of_compacted_entries(int last, int kept) throws IOException {
         SegmentedLog log = open(4 * MIB);
         write(log, 1, last, ENTRY_BYTES);
@@ -109,6 +111,7 @@ class LogSpaceTest {
     }
 
     @Test
+    @Tag("extended")
     void failure_at_any_step_of_trimming_loses_nothing() throws IOException {
         boolean finished = false;
         for (int steps = 0; !finished; steps++) {
@@ -134,6 +137,7 @@ class LogSpaceTest {
     }
 
     @Test
+    @Tag("extended")
     void random_truncations_compactions_and_trims_keep_every_needed_entry() throws IOException {
         Random random = new Random(1);
         SegmentedLog log = open(2 * MIB);

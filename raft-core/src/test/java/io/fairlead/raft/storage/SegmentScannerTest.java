@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the scanner finds every valid batch after a corrupt region, and no invalid one. */
@@ -41,6 +42,7 @@ class SegmentScannerTest {
     }
 
     @Test
+    @Tag("extended")
     void batch_is_found_at_every_offset_near_buffer_boundary() throws IOException {
         for (byte before : new byte[] {0, 7}) {
             for (int at = WINDOW - 2 * Batch.HEADER_BYTES; at < WINDOW + 12; at++) {

@@ -23,6 +23,7 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -112,6 +113,7 @@ class SegmentedLogTest {
     }
 
     @Test
+    @Tag("extended")
     void bit_flip_in_acknowledged_entries_is_reported_without_truncating_log() throws IOException {
         try (SegmentedLog log = openLog()) {
             for (int i = 1; i <= 5; i++) {
@@ -191,6 +193,7 @@ class SegmentedLogTest {
     }
 
     @Test
+    @Tag("extended")
     void random_operations_match_model_across_restarts() throws IOException {
         Random random = new Random(42);
         List<Entry> model = new ArrayList<>();

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,6 +88,7 @@ class CallTest {
     }
 
     @Test
+    @Tag("extended")
     void more_calls_than_pending_handshakes_succeed_after_cancelled_ones() throws Exception {
         List<CompletableFuture<byte[]>> unanswered = Stream.generate(
                         () -> seed.transport.call(seed.address(), 0, new byte[1]))

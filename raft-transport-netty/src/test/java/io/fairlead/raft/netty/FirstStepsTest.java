@@ -10,11 +10,9 @@ import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
 import io.fairlead.raft.message.Configuration;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -40,15 +38,8 @@ class FirstStepsTest {
     private RaftConfig settings = RaftConfig.defaults();
 
     @BeforeEach
-    void findFreePorts() throws IOException {
-        ServerSocket[] sockets = new ServerSocket[addresses.length];
-        for (int i = 0; i < sockets.length; i++) {
-            sockets[i] = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-            addresses[i] = "127.0.0.1:" + sockets[i].getLocalPort();
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
+    void findFreePorts() {
+        Arrays.setAll(addresses, member -> FreeAddress.next());
         initialMembers = Membership.at(addresses[0], addresses[1], addresses[2]);
     }
 

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,6 +80,7 @@ class JoinOverTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void group_grows_to_five_and_shrinks_to_three() throws Exception {
         List<RaftGroup<Long>> groups = new ArrayList<>(List.of(startFirstMember()));
         for (int id = 2; id <= 5; id++) {
@@ -103,6 +105,7 @@ class JoinOverTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void process_without_an_accepted_certificate_is_told_why_it_cannot_join() throws Exception {
         RaftGroup<Long> first = startFirstMember();
         Certificates other = Certificates.createAuthority(directory, "other-ca");
@@ -123,6 +126,7 @@ class JoinOverTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void process_with_an_id_in_use_cannot_join() throws Exception {
         startFirstMember();
         RaftGroup<Long> second = start(secureNetwork(2, addresses[1]), Membership.of());
@@ -134,6 +138,7 @@ class JoinOverTlsTest {
     }
 
     @Test
+    @Tag("extended")
     void leader_may_listen_on_a_wildcard_address_but_a_joiner_must_advertise_one() throws Exception {
         start(secureNetwork(1, addresses[0].replace("127.0.0.1", "0.0.0.0")), Membership.at(addresses[0]));
 

@@ -4,15 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.BufferedReader;
 import java.io.File;
-import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Runs the counter example in a runtime image built by {@code jlink}, which requires every dependency to be an explicit
  * module.
  */
+@Tag("extended")
 class LinkedProgramTest {
     private static final Path COUNTER =
             Path.of("..", "docs", "examples", "counter", "src", "main", "java", "io", "fairlead", "examples");
@@ -42,7 +41,7 @@ class LinkedProgramTest {
                         "-m",
                         "counter/io.fairlead.examples.Counter",
                         "1",
-                        "127.0.0.1:" + freePort())
+                        "127.0.0.1:" + FreeAddress.nextPort())
                 .directory(directory.toFile())
                 .redirectError(directory.resolve("log").toFile())
                 .start();
@@ -63,11 +62,5 @@ class LinkedProgramTest {
                 .orElseThrow()
                 .run(new PrintWriter(output), new PrintWriter(output), arguments);
         assertThat(status).as("%s says: %s", tool, output).isZero();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 }

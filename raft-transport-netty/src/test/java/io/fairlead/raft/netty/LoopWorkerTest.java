@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests running consensus loops on the transport's event loops. */
@@ -62,6 +63,7 @@ class LoopWorkerTest {
     }
 
     @Test
+    @Tag("extended")
     void sending_from_event_loop_does_not_block_transport_start() throws InterruptedException {
         Worker loop = workers.start("raft-loop");
         AtomicBoolean stop = new AtomicBoolean();

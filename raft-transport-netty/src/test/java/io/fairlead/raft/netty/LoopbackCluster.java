@@ -4,9 +4,6 @@ import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** Creates Raft nodes with Netty transports and real files, and closes them. */
 final class LoopbackCluster implements AutoCloseable {
@@ -27,17 +25,8 @@ final class LoopbackCluster implements AutoCloseable {
         this.directory = directory;
     }
 
-    static String[] freeAddresses(int count) throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < count; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            socket.close();
-        }
-        return sockets.stream()
-                .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                .toArray(String[]::new);
+    static String[] freeAddresses(int count) {
+        return Stream.generate(FreeAddress::next).limit(count).toArray(String[]::new);
     }
 
     static NettyTransportConfig.Builder network(long id, String address) {
@@ -48,7 +37,10 @@ final class LoopbackCluster implements AutoCloseable {
     }
 
     static RaftConfig.Builder settings() {
-        return RaftConfig.builder().requestTimeout(TIMEOUT).leaderWaitTimeout(TIMEOUT);
+        return RaftConfig.builder()
+                .electionTimeout(Duration.ofSeconds(1)) // A busy machine must not cause an election.
+                .requestTimeout(TIMEOUT)
+                .leaderWaitTimeout(TIMEOUT);
     }
 
     RaftNode createNode(NettyTransportConfig.Builder network, UnaryOperator<RaftNode.Builder> options) {

@@ -12,9 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks this module's metadata for GraalVM native images. Netty ships the metadata for its own classes. */
+@Tag("extended")
 class NativeImageTest {
     private static final String METADATA =
             "/META-INF/native-image/io.fairlead/raft-transport-netty/reflect-config.json";

@@ -114,6 +114,7 @@ class NettyTransportTest {
     }
 
     @Test
+    @Tag("extended")
     void large_frames_are_delivered() throws InterruptedException {
         Node node1 = nodes.startNode(1);
         Node node2 = nodes.startNode(2);
@@ -172,7 +173,7 @@ class NettyTransportTest {
     @Test
     void unsent_messages_are_reported_to_sender() throws InterruptedException {
         Node node1 = nodes.startNode(1);
-        node1.transport.addPeer(2, RawPeer.findUnusedAddress());
+        node1.transport.addPeer(2, FreeAddress.next());
         node1.send(heartbeatMessage(1, 2, 3));
         node1.send(heartbeatMessage(1, 9, 4)); // Member 9 has no known address.
 
@@ -274,8 +275,8 @@ class NettyTransportTest {
         @Test
         void wrong_configured_address_falls_back_to_advertised_address() throws Exception {
             Node node2 = nodes.startNode(2);
-            node2.transport.addPeer(1, RawPeer.findUnusedAddress());
-            String address = RawPeer.findUnusedAddress();
+            node2.transport.addPeer(1, FreeAddress.next());
+            String address = FreeAddress.next();
             Node node1 = nodes.startNode(1, Nodes.CLUSTER, address, options -> options.advertisedAddress(address));
             node1.addPeer(node2);
 
@@ -293,9 +294,9 @@ class NettyTransportTest {
             node2.awaitOutboundConnectionCount(2);
 
             // Each address change closes both connections. Wait for them to reopen, so that the count is deterministic.
-            node2.transport.addPeer(1, RawPeer.findUnusedAddress());
+            node2.transport.addPeer(1, FreeAddress.next());
             node2.awaitOutboundConnectionCount(4);
-            node2.transport.addPeer(1, RawPeer.findUnusedAddress());
+            node2.transport.addPeer(1, FreeAddress.next());
             node2.awaitOutboundConnectionCount(6);
             node2.send(heartbeatMessage(2, 1, 4));
 
@@ -310,7 +311,7 @@ class NettyTransportTest {
         void unconfigured_peer_is_reached_at_its_advertised_or_listen_address(boolean advertises)
                 throws InterruptedException {
             Node node2 = nodes.startNode(2);
-            String address = RawPeer.findUnusedAddress();
+            String address = FreeAddress.next();
             Node node1 = nodes.startNode(
                     1, Nodes.CLUSTER, address, options -> advertises ? options.advertisedAddress(address) : options);
             node1.addPeer(node2);

@@ -19,6 +19,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ class NewAddressesTest {
 
     @ParameterizedTest(name = "{0}")
     @CsvSource({"all new, 012, 345", "swapped, 012, 120", "single member, 0, 1"})
+    @Tag("extended")
     void new_addresses_are_used_and_stored(String name, String before, String after) throws Exception {
         Membership moved = at(after);
         writeOnceAndStop(at(before));

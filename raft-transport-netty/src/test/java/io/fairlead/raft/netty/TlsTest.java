@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.TreeSet;
 import javax.net.ssl.SSLHandshakeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests mutual TLS between members. */
 class TlsTest {
     @Test
+    @Tag("extended")
     void only_members_with_trusted_certificates_can_connect(@TempDir Path directory) throws Exception {
         Certificates trustedCa = Certificates.createAuthority(directory, "authority");
         trustedCa.issueCertificate("local", builder -> builder.addSanIpAddress("127.0.0.1"));

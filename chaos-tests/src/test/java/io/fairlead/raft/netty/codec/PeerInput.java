@@ -142,7 +142,7 @@ public final class PeerInput {
         return message == null ? null : encode(decoder.lastDecodedGroupId(), message);
     }
 
-    private static <T> T decodeFrame(byte[] body, Function<Frame, T> decoding) {
+    private static <T extends @Nullable Object> T decodeFrame(byte[] body, Function<Frame, T> decoding) {
         Object[] decoded = new Object[1];
         new FrameAssembler(MAX_FRAME_BYTES)
                 .readFrames(wrapInFrame(body, payloadLength(body)), frame -> decoded[0] = decoding.apply(frame));

@@ -15,6 +15,7 @@ import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
 import io.fairlead.server.RestoredCluster;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.adapter.consul.ConsulCalls;
 import io.fairlead.server.embedded.EmbeddedKv;
@@ -215,8 +216,7 @@ class RestoreClientsTest {
 
     @Test
     void restoring_one_backup_twice_reuses_no_version_and_answers_waiting_clients() throws Exception {
-        try (EmbeddedKv kv =
-                EmbeddedKv.builder().members(3).directory(directory).start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).directory(directory).start()) {
             HttpTester http = httpClientFor(kv.members().get(0));
             publishDocument(http, "limit: saved");
             registerConsulService(http, "saved");
@@ -358,8 +358,7 @@ class RestoreClientsTest {
 
     @Test
     void forced_recovery_skips_the_revisions_of_lost_writes_once() throws Exception {
-        try (EmbeddedKv kv =
-                EmbeddedKv.builder().members(3).directory(directory).start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).directory(directory).start()) {
             EmbeddedMember leader = kv.leader().orElseThrow();
             EmbeddedMember survivor = kv.members().stream()
                     .filter(member -> !member.equals(leader))
@@ -397,8 +396,7 @@ class RestoreClientsTest {
 
     @Test
     void member_without_quorum_serves_after_a_clean_stop_but_not_after_a_crash_with_an_unconfirmed_log() {
-        try (EmbeddedKv kv =
-                EmbeddedKv.builder().members(3).directory(directory).start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).directory(directory).start()) {
             EmbeddedMember member = kv.leader().orElseThrow();
             isolateLeaderWithUncommittedEntry(kv, member);
             assertThat(httpClientFor(member).send("GET", "/eureka/apps").status())

@@ -20,15 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** Runs the same requests and commands against the last release and this build, and compares the results. */
 @Tag("extended")
 class ReleaseBehaviorTest {
-    private static final Path RELEASE = Path.of("../../chaos-tests/target/released-7ed1d275");
+    private static final Path RELEASE = Path.of("../../chaos-tests/target/released-last");
     private static final Path OUTPUT = Path.of("target/compatibility");
     private static final String CLASS_PATH = System.getProperty("java.class.path");
 
     @Test
     void this_build_behaves_like_the_last_release(@TempDir Path data) throws Exception {
-        assumeTrue(
-                Files.exists(RELEASE.resolve("libraries.txt")),
-                () -> RELEASE + " is missing: .ci/fixtures builds it from the history");
+        assumeTrue(Files.exists(RELEASE), () -> RELEASE + " is missing: .ci/fixtures builds it from the history");
         Files.createDirectories(OUTPUT);
 
         Recording release = record("release", releaseClassPath(data.resolve("classes")), data);
@@ -48,18 +46,18 @@ class ReleaseBehaviorTest {
                 RELEASE, "{raft-core,raft-transport-netty,kv-statemachine,kv-server,fairlead-cli}-*.jar")) {
             jars.forEach(jar -> entries.add(jar.toString()));
         }
-        entries.add(Files.readString(RELEASE.resolve("libraries.txt")).strip());
+        entries.add(RELEASE.resolve("libraries/*").toString());
         Stream.of(CLASS_PATH.split(File.pathSeparator, -1))
                 .filter(entry -> entry.matches(".*(test-classes|-tests\\.jar)")
                         || !entry.matches(".*/(target/[^/]+|io/fairlead/.*)"))
                 .forEach(entries::add);
-        // The recorder needs this one class, which the release has in another package.
+        // The release's version of this class would take the ports of other test JVMs.
         String name = FreePort.class.getName().replace('.', '/') + ".class";
         Files.createDirectories(classes.resolve(FreePort.class.getPackageName().replace('.', '/')));
         try (InputStream in = Objects.requireNonNull(FreePort.class.getResourceAsStream("/" + name))) {
             Files.copy(in, classes.resolve(name));
         }
-        entries.add(classes.toString());
+        entries.add(0, classes.toString());
         return String.join(File.pathSeparator, entries);
     }
 
@@ -73,7 +71,6 @@ class ReleaseBehaviorTest {
                 "-XX:+UseSerialGC",
                 "-Duser.timezone=UTC",
                 "-Djava.io.tmpdir=" + data,
-                "-Dfork=" + Integer.getInteger("fork", 0),
                 "-cp",
                 classPath,
                 Recorder.class.getName(),

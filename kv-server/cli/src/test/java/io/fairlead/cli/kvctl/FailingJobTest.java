@@ -4,65 +4,40 @@ import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.AuthFixture;
+import io.fairlead.server.CapturedLog;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.replica.LeaderJobs;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** Tests what an operator sees while the leader cannot end the leases of an expired token. */
+/** Tests what an operator sees while the leader cannot end the leases of a revoked token. */
 @Tag("extended")
 class FailingJobTest {
     private static final String JOB = "api-token-leases";
     private static final String STALLED = "fairlead_leader_job_stalled_seconds";
     private static final String LAST_SUCCESS = "fairlead_leader_job_last_success_timestamp_seconds";
 
-    private final Logger logger = (Logger) LoggerFactory.getLogger(LeaderJobs.class);
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void captureLog() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-    }
-
-    @AfterEach
-    void restoreLog() {
-        logger.detachAppender(log);
-        logger.setLevel(null);
-    }
+    @RegisterExtension
+    final CapturedLog log = new CapturedLog(LeaderJobs.class.getName(), Level.INFO);
 
     @Test
     void log_metrics_and_explain_report_the_job_until_it_recovers() {
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--bcrypt-cost=4", "--election-timeout=3000")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3, "--election-timeout=3000").start()) {
             EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             EmbeddedMember follower = AdapterSupport.otherRunningMember(kv, leader);
             HttpTester http = AdapterSupport.httpClientFor(leader);
             AuthFixture auth = AuthFixture.enableAuth(http).addUser("orders");
             String root = auth.createToken("admin", "root");
             String user = auth.createToken("developer", "orders");
-            String brief = auth.sendAsRoot(
-                            "POST", "/auth/v1/tokens", "{\"name\":\"brief\",\"user\":\"root\",\"ttl\":\"5s\"}")
-                    .json()
-                    .get("token")
-                    .asText();
+            String brief = auth.createToken("brief", "root");
             String lease = http.send("POST", "/v3/lease/grant", "{\"TTL\":600}", AuthFixture.bearerHeader(brief))
                     .json()
                     .get("ID")
@@ -70,6 +45,7 @@ class FailingJobTest {
 
             // This alarm rejects the write that ends the lease.
             auth.sendAsRoot("POST", "/v3/maintenance/alarm", "{\"action\":\"ACTIVATE\",\"alarm\":\"CORRUPT\"}");
+            http.send("DELETE", "/auth/v1/tokens/brief", "", AuthFixture.bearerHeader(root));
 
             eventually(() -> assertThat(lines())
                     .singleElement()
@@ -95,10 +71,7 @@ class FailingJobTest {
     }
 
     private List<String> lines() {
-        return log.list.stream()
-                .map(Object::toString)
-                .filter(line -> line.contains("job=" + JOB))
-                .toList();
+        return log.linesWith("job=" + JOB);
     }
 
     private static String explain(EmbeddedMember member, String token) {

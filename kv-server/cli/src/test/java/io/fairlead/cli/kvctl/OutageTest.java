@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.fairlead.kv.proto.AuthenticateRequest;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.auth.DiagnosticLogin;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
@@ -43,10 +45,8 @@ class OutageTest {
     void start(@TempDir Path temporary) throws IOException {
         directory = temporary;
         Path password = Files.writeString(directory.resolve("password"), "secret");
-        kv = EmbeddedKv.builder()
-                .members(3)
+        kv = TestFlags.cluster(3, "--initial-root-password-file=" + password)
                 .directory(directory)
-                .options("--bcrypt-cost=4", "--election-timeout=1000", "--initial-root-password-file=" + password)
                 .start();
         first = kv.members().get(0);
     }
@@ -85,6 +85,7 @@ class OutageTest {
     }
 
     @Test
+    @Tag("extended")
     void password_gives_a_diagnosis_but_no_data_without_a_quorum() throws Exception {
         cutOffFirst();
         kv.members().subList(1, 3).forEach(EmbeddedMember::kill);
@@ -109,6 +110,7 @@ class OutageTest {
 
     @Test
     @Order(Integer.MAX_VALUE) // The repair can outlast the test.
+    @Tag("extended")
     void member_from_a_disk_snapshot_repairs_itself() throws Exception {
         Path data = directory.resolve(first.name());
         Path snapshot = directory.resolve("snapshot");

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +91,7 @@ class RecoverCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void newer_keys_are_replaced_or_deleted_only_as_requested() {
         String binary = LosslessUtf8.decode(ByteString.fromHex("ff001b"));
         List.of("/a/changed", "/a/same", "/a/" + binary, "/a0").forEach(key -> put(key, binary));
@@ -132,6 +134,7 @@ class RecoverCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void large_recovery_is_split_to_fit_the_limits() {
         for (int i = 0; i < 140; i++) {
             put("/many/" + i, "v".repeat(i < 4 ? 60_000 : 1));
@@ -173,6 +176,7 @@ class RecoverCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void unusual_names_and_malformed_records_do_not_stop_a_recovery() {
         auth.sendAsRoot("POST", "/registry/v1/releases", """
                 {"documents": [{"namespace": "odd", "name": "..", "type": "xml", "content": "<a/>"}]}""");
@@ -207,6 +211,7 @@ class RecoverCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void write_during_the_prompt_is_kept() {
         put("/race", "old");
         publish("race", "old");
@@ -240,6 +245,7 @@ class RecoverCommandsTest {
     }
 
     @Test
+    @Tag("extended")
     void wrong_or_corrupt_backup_changes_nothing() throws IOException {
         root("snapshot save FILE");
         put("/later/a", "kept");

@@ -12,10 +12,12 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the offline tools leave no files of root in another user's directory. */
+@Tag("extended")
 class FileOwnersTest {
     @Test
     @SuppressWarnings("try") // The member only has to run.

@@ -22,20 +22,6 @@ final class SampleFleet implements AutoCloseable {
             payments-gateway ledger invoices refunds fraud tax wallet api-gateway auth users sessions email sms""");
     private static final List<String> COMMENTS = List.of("first version", "more connections", "prepare the sale");
     private static final int INSTANCES = 8;
-    private static final String SETTINGS = """
-            server:
-              port: 8080
-              shutdown: graceful
-            datasource:
-              url: jdbc:postgresql://db-%s.internal/%s
-              password: s3cret
-              connection-timeout: 3s
-              idle-timeout: 10m
-              read-only: false
-              pool-size: %d
-            logging:
-              level: INFO
-            """;
 
     private final HttpTester http;
     private final HttpServer health;
@@ -136,7 +122,7 @@ final class SampleFleet implements AutoCloseable {
             for (int version = 1; version <= COMMENTS.size(); version++) {
                 String path = "/config/v1/documents/%s.yml?namespace=%s&comment=%s"
                         .formatted(service, namespace, COMMENTS.get(version - 1).replace(' ', '+'));
-                assertThat(http.send("PUT", path, SETTINGS.formatted(namespace, service, 10 * version))
+                assertThat(http.send("PUT", path, settings(namespace, service, 10 * version))
                                 .status())
                         .isLessThan(300);
             }
@@ -154,5 +140,22 @@ final class SampleFleet implements AutoCloseable {
     @Override
     public void close() {
         health.stop(0);
+    }
+
+    private static String settings(String namespace, String service, int poolSize) {
+        return """
+            server:
+              port: 8080
+              shutdown: graceful
+            datasource:
+              url: jdbc:postgresql://db-%s.internal/%s
+              password: s3cret
+              connection-timeout: 3s
+              idle-timeout: 10m
+              read-only: false
+              pool-size: %d
+            logging:
+              level: INFO
+            """.formatted(namespace, service, poolSize);
     }
 }

@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the basic service, key, session and transaction endpoints of the Consul API. */
@@ -61,6 +62,7 @@ class ConsulAdapterTest {
     // Service registration and health checks
 
     @Test
+    @Tag("extended")
     void service_becomes_critical_but_stays_registered_when_its_ttl_check_expires() {
         registerService("{\"Name\":\"orders\",\"ID\":\"o1\",\"Address\":\"10.0.0.1\",\"Port\":80,\"Tags\":[\"v1\"],"
                 + "\"Meta\":{\"zone\":\"a\"},\"Check\":{\"TTL\":\"1h\"},\"Checks\":null}");

@@ -13,6 +13,7 @@ import com.ecwid.consul.v1.health.model.HealthService;
 import com.ecwid.consul.v1.kv.model.PutParams;
 import com.ecwid.consul.v1.session.model.NewSession;
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -34,10 +35,11 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests unmodified Consul clients for the JVM, including during a leader failure. */
-@KvCluster(members = 3, options = "--election-timeout=1000")
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 class ConsulClientsTest {
     private static ConsulClient newConsulClient(EmbeddedMember member) {
         return new ConsulClient(
@@ -62,6 +64,7 @@ class ConsulClientsTest {
     }
 
     @Test
+    @Tag("extended")
     void consul_api_client_keeps_its_service_keys_and_lock_after_failover(EmbeddedKv kv) {
         EmbeddedMember member = findFollower(kv);
         ConsulClient client = newConsulClient(member);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.process.FreePort;
@@ -29,10 +30,7 @@ class ConsulGatewayTest {
         String address = "127.0.0.1:" + FreePort.next();
         Path log = directory.resolve("lock.log");
         List<Process> locks = new ArrayList<>();
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--election-timeout=1000", "--heartbeat-interval=100")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3, "--heartbeat-interval=100").start()) {
             String endpoints = kv.endpoints().stream().map(URI::toString).collect(Collectors.joining(","));
             TcpGateway gateway = TcpGateway.open(
                     GatewayOptions.parse(List.of("start", "--listen-addr", address, "--endpoints", endpoints)));

@@ -6,6 +6,7 @@ import static io.fairlead.server.adapter.consul.ConsulCalls.consulIndexOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.HttpTester.HttpResult;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.util.List;
@@ -19,7 +20,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 /** Tests that {@code X-Consul-Index} and the other query headers are correct on every member. */
 @Tag("extended")
-@KvCluster(members = 2)
+@KvCluster(members = 2, options = TestFlags.STABLE_LEADER)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ConsulIndexesTest {
     private final EmbeddedKv kv;

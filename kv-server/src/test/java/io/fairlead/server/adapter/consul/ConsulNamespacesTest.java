@@ -30,7 +30,7 @@ class ConsulNamespacesTest {
 
     @BeforeAll
     static void startMember() throws IOException {
-        member = new TestMember("--bcrypt-cost=4");
+        member = new TestMember();
         http = new HttpTester(member.port());
         users = AuthFixture.enableAuth(http)
                 .addUser("operator", "write node *", "write service *")

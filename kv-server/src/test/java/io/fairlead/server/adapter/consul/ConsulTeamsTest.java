@@ -49,8 +49,7 @@ class ConsulTeamsTest {
     @BeforeAll
     static void startMemberWithTeams(@TempDir Path directory) throws IOException {
         auditLog = directory.resolve("audit.log");
-        member = new TestMember(
-                "--audit-log-path=" + auditLog, "--enable-v2", "--bcrypt-cost=4", "--consul-key-prefix=/kv/");
+        member = new TestMember("--audit-log-path=" + auditLog, "--enable-v2", "--consul-key-prefix=/kv/");
         http = new HttpTester(member.port());
         sessionWithoutOwner = new ConsulCalls(http).createSession("{'TTL':'600s'}");
         new ConsulCalls(http).putKey("b/old?acquire=" + sessionWithoutOwner, "");

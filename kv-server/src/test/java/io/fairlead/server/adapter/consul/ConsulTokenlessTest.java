@@ -24,7 +24,7 @@ class ConsulTokenlessTest {
 
     @BeforeAll
     static void startMemberWithData() throws IOException {
-        member = new TestMember("--bcrypt-cost=4");
+        member = new TestMember();
         http = new HttpTester(member.port());
         session = new ConsulCalls(http).createSession("{'TTL':'600s'}");
         teams = AuthFixture.enableAuth(http).addRole("nothing").addRole("orders", "read service orders");

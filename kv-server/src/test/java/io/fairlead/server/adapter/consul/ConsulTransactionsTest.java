@@ -26,6 +26,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Consul's transactions, key calls and sessions are atomic, under contention and through members that lag. */
@@ -93,6 +94,7 @@ class ConsulTransactionsTest {
     }
 
     @Test
+    @Tag("extended")
     void readers_see_transactions_atomically_and_the_same_index_always_has_the_same_content() {
         assertOkAndParse(leader.sendTxn(txnSetOperationJson("pair/a", "0"), txnSetOperationJson("pair/b", "0")));
         Map<Long, String> contents = new ConcurrentHashMap<>();
@@ -154,6 +156,7 @@ class ConsulTransactionsTest {
     }
 
     @Test
+    @Tag("extended")
     void plain_writes_succeed_under_contention_and_keep_the_lock() {
         String session = leader.createSession(NO_DELAY);
         leader.putKey("hot?acquire=" + session, "");
@@ -179,6 +182,7 @@ class ConsulTransactionsTest {
     }
 
     @Test
+    @Tag("extended")
     void lock_index_counts_every_acquisition_while_others_write_the_key() {
         AtomicInteger holders = new AtomicInteger();
         AtomicInteger acquired = new AtomicInteger();
@@ -259,6 +263,7 @@ class ConsulTransactionsTest {
     }
 
     @Test
+    @Tag("extended")
     void destroying_a_session_does_not_release_a_lock_that_it_has_handed_over() {
         String second = leader.createSession("{'TTL':'600s'}");
         for (int round = 0; round < 25; round++) {
@@ -305,6 +310,7 @@ class ConsulTransactionsTest {
     }
 
     @Test
+    @Tag("extended")
     void session_with_thousands_of_locks_is_destroyed_and_leaves_nothing() {
         int leases = fetchLeaseCount();
         String session = leader.createSession("{'TTL':'600s','LockDelay':'0s','Behavior':'delete'}");

@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a backup is either complete or rejected, and never blocks writes. */
@@ -44,6 +45,7 @@ class BackupSafetyTest {
     }
 
     @Test
+    @Tag("extended")
     void member_without_a_quorum_serves_a_backup_only_after_it_has_joined() throws IOException {
         try (TestMember member = startMember(0)) {
             assertThat(downloadBackup(member)).contains("has not joined").doesNotContain("blob");
@@ -78,6 +80,7 @@ class BackupSafetyTest {
     }
 
     @Test
+    @Tag("extended")
     void stalled_readers_are_aborted_when_writes_need_the_space() throws IOException {
         try (TestMember member = new TestMember("--quota-backend-bytes=" + (16 << 20))) {
             putLargeValues(member, 4);

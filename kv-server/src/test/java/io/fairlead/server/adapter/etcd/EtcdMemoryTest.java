@@ -170,7 +170,7 @@ class EtcdMemoryTest {
 
     @Test
     void unauthenticated_snapshot_request_does_not_count_toward_the_download_limit() throws Exception {
-        try (TestMember secured = new TestMember("--bcrypt-cost=4")) {
+        try (TestMember secured = new TestMember()) {
             AdapterSupport.enableAuthentication(new HttpTester(secured.port()));
             long before = EtcdLimits.SNAPSHOT_DOWNLOADS.timesExceeded();
             List<TestMember.Stream<SnapshotRequest, SnapshotResponse>> streams = new ArrayList<>();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a real kube-apiserver on three members with mutual TLS, as {@code docs/compatibility/kubernetes.md} says. */
-@Tag("extended")
+@Tag("exhaustive")
 class KubernetesTest {
     private static final String NAMESPACE = "/api/v1/namespaces/shop/";
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -22,6 +22,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the gRPC Lease service returns the same responses and errors as etcd. */
@@ -114,6 +115,7 @@ class LeaseServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void unrenewed_lease_expires_and_its_keys_are_deleted() throws Exception {
         // Retry, because the lease can expire before the put on a slow machine.
         long lease = Awaitility.await()

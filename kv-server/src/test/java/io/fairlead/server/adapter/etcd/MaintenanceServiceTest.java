@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ class MaintenanceServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void physical_compaction_responds_after_old_versions_are_deleted(@TempDir Path data) throws Exception {
         try (InProcessMember member = new InProcessMember(data);
                 GrpcTestClient calls = new GrpcTestClient(member.port())) {
@@ -140,6 +142,7 @@ class MaintenanceServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void full_store_raises_nospace_and_accepts_writes_after_compaction(@TempDir Path data) throws Exception {
         try (InProcessMember member =
                         new InProcessMember(data, "--quota-backend-bytes=16777216", "--auto-compaction-retention=0");

@@ -27,7 +27,7 @@ class MirroredRecordsTest {
     @Tag("extended")
     void etcdctl_mirrors_all_keys_and_the_copied_records_have_no_effect() throws Exception {
         assumeTrue(EtcdProcess.isInstalled(), "etcdctl is not installed");
-        try (TestMember source = new TestMember("--bcrypt-cost=4");
+        try (TestMember source = new TestMember();
                 TestMember destination = new TestMember()) {
             AuthFixture from = AuthFixture.enableAuth(new HttpTester(source.port()));
             HttpTester to = new HttpTester(destination.port());
@@ -77,7 +77,7 @@ class MirroredRecordsTest {
 
     @Test
     void mirrored_put_and_deletion_leave_the_own_protection_in_place() throws IOException {
-        try (TestMember member = new TestMember("--bcrypt-cost=4")) {
+        try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             AuthFixture auth = AuthFixture.enableAuth(http).addUser("ann", "write namespace prod");
             change(auth, "PUT", PROTECTION, "");

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,6 +86,7 @@ class RangeStreamTest {
     }
 
     @Test
+    @Tag("extended")
     void merged_stream_messages_equal_the_range_response() {
         long past = put(1, 10);
         put(1, VALUE_BYTES);

@@ -27,10 +27,12 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests downloading snapshots through the Maintenance service. */
+@Tag("extended")
 class SnapshotTest {
     /** Enough keys to exceed the flow-control windows when the client does not read. */
     private static final int KEYS = 100;

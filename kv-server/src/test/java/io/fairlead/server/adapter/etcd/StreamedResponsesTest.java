@@ -92,6 +92,7 @@ class StreamedResponsesTest {
     }
 
     @Test
+    @Tag("extended")
     void large_range_is_returned_completely() {
         RangeResponse all = callRange(prefixRequest("kept/").build());
 
@@ -101,6 +102,7 @@ class StreamedResponsesTest {
     }
 
     @Test
+    @Tag("extended")
     void large_sorted_range_is_returned_completely() {
         RangeResponse newestFirst = callRange(prefixRequest("kept/")
                 .setSortTarget(RangeRequest.SortTarget.MOD)
@@ -113,6 +115,7 @@ class StreamedResponsesTest {
     }
 
     @Test
+    @Tag("extended")
     void large_deletion_returns_all_previous_values() {
         putLargeValues("deleted/");
         DeleteRangeRequest delete = DeleteRangeRequest.newBuilder()
@@ -130,6 +133,7 @@ class StreamedResponsesTest {
     }
 
     @Test
+    @Tag("extended")
     void large_range_is_returned_completely_as_json() throws Exception {
         Base64.Encoder base64 = Base64.getEncoder();
         String body = "{\"key\":\"" + base64.encodeToString("kept/".getBytes(StandardCharsets.UTF_8))

@@ -20,6 +20,7 @@ import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the gRPC Watch service sends the same sequence of messages as etcd. */
@@ -162,6 +163,7 @@ class WatchServiceTest {
     }
 
     @Test
+    @Tag("extended")
     void watchers_are_removed_when_the_client_closes_its_stream() throws Exception {
         try (var stream = openWatchStream()) {
             for (int i = 0; i < 100; i++) {

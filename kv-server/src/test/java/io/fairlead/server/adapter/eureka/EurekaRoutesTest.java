@@ -16,6 +16,7 @@ import java.util.stream.StreamSupport;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -267,6 +268,7 @@ class EurekaRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void instance_without_heartbeats_expires_after_its_lease_duration() {
         registerInstance("mortal", "b", ",\"leaseInfo\":{\"durationInSecs\":600}");
         assertThat(InstanceLease.findForInstance(http, "mortal", "b").fetchGrantedTtlSeconds())

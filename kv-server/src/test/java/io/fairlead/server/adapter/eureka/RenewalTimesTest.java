@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.kv.lease.TimeToLive;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.limits.MemoryBudget;
@@ -113,7 +114,7 @@ class RenewalTimesTest {
     @Test
     @Tag("extended")
     void every_member_shows_heartbeats_without_a_change_of_the_instance() {
-        try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).start()) {
             EmbeddedMember first = kv.members().get(0);
             HttpTester http = AdapterSupport.httpClientFor(first);
             eventually(

@@ -8,6 +8,7 @@ import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.io.ByteArrayInputStream;
@@ -27,7 +28,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 /**
  * Tests the Nacos admin API. The tests share a cluster, so those that enable authentication or stop members run last.
  */
-@KvCluster(members = 3)
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 @Tag("extended")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class NacosAdminTest {

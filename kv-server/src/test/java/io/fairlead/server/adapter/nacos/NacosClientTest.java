@@ -11,6 +11,7 @@ import com.alibaba.nacos.api.naming.listener.NamingEvent;
 import com.alibaba.nacos.api.naming.pojo.Instance;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests the unmodified Nacos Java client, including during a leader failure. */
-@KvCluster(members = 3, options = "--election-timeout=1000")
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 @ExtendWith(NacosClientSettings.class)
 class NacosClientTest {
     private static Properties clientProperties(EmbeddedKv kv) {
@@ -53,6 +54,7 @@ class NacosClientTest {
     }
 
     @Test
+    @Tag("extended")
     void service_stays_registered_when_the_leader_dies(EmbeddedKv kv) throws Exception {
         NamingService provider = NacosFactory.createNamingService(clientProperties(kv));
         NamingService consumer = NacosFactory.createNamingService(clientProperties(kv));
@@ -101,6 +103,7 @@ class NacosClientTest {
     }
 
     @Test
+    @Tag("extended")
     void instance_that_was_taken_offline_stays_offline_when_its_client_reconnects(EmbeddedKv kv) throws Exception {
         EmbeddedMember home = kv.members().get(0);
         HttpTester http = AdapterSupport.httpClientFor(kv.members().get(1));
@@ -168,6 +171,7 @@ class NacosClientTest {
     }
 
     @Test
+    @Tag("extended")
     void config_listener_receives_the_latest_content_after_failover(EmbeddedKv kv) throws Exception {
         ConfigService configs = NacosFactory.createConfigService(clientProperties(kv));
         BlockingQueue<String> received = new LinkedBlockingQueue<>();

@@ -18,6 +18,7 @@ import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the Nacos HTTP API that scripts and 1.x clients use. */
@@ -39,6 +40,7 @@ class NacosHttpTest {
     }
 
     @Test
+    @Tag("extended")
     void instance_without_heartbeats_turns_unhealthy_expires_and_is_restored_by_a_full_heartbeat() {
         String instance = "serviceName=G%40%40silent&ip=192.0.2.1&port=80";
         assertThat(sendNacosRequest(

@@ -57,7 +57,7 @@ class NacosTeamsTest {
 
     @BeforeAll
     static void startMemberWithTeams() throws IOException {
-        member = new TestMember("--bcrypt-cost=4");
+        member = new TestMember();
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http)
                 .addRole("open", "read service open")
@@ -202,6 +202,7 @@ class NacosTeamsTest {
     }
 
     @Test
+    @Tag("extended")
     void instance_of_a_suspended_token_is_not_withdrawn() throws Exception {
         String other = addUserWithToken("staff", "write service staff");
         teams.sendAsRoot("POST", "/auth/v1/groups", "{\"group\":\"g\",\"role\":\"staff\"}");
@@ -582,7 +583,7 @@ class NacosTeamsTest {
     @Test
     @Tag("extended")
     void instance_survives_token_expiry_but_not_a_password_change() throws Exception {
-        try (TestMember brief = new TestMember("--bcrypt-cost=4", "--auth-token-ttl=2");
+        try (TestMember brief = new TestMember("--auth-token-ttl=2");
                 Connection stays = new Connection(brief);
                 Connection ends = new Connection(brief)) {
             HttpTester api = new HttpTester(brief.port());

@@ -11,11 +11,13 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.util.Map;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /** Tests that the Nacos client authenticates and is limited to its user's permissions. */
 @ExtendWith(NacosClientSettings.class)
+@Tag("extended")
 class NacosUsersTest {
     @Test
     void registration_that_was_denied_is_not_kept_alive() throws Exception {

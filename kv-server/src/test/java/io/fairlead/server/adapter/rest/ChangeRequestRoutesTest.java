@@ -28,6 +28,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,7 +49,6 @@ class ChangeRequestRoutesTest {
     ChangeRequestRoutesTest(@TempDir Path directory) throws IOException {
         audit = directory.resolve("audit.log");
         member = new TestMember(
-                "--bcrypt-cost=4",
                 "--enable-v2",
                 "--consul-key-prefix=",
                 "--zookeeper-port=" + FreePort.next(),
@@ -190,6 +190,7 @@ class ChangeRequestRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void finished_requests_give_way_before_history_and_a_full_namespace_has_a_way_out() {
         send(200, "PUT", "/config/v1/quotas/prod", "{'bytes':262144}", ROOT);
         String change = "{'name':'large','content':'%d" + "x".repeat(18_000) + "'}";
@@ -302,6 +303,7 @@ class ChangeRequestRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void request_needs_permission_on_all_documents_and_valid_input() {
         auth.addUser("part", "write document a prod").addUser("reader", "read document * prod");
         String[] part = AuthFixture.basicAuthHeader("part");
@@ -331,6 +333,7 @@ class ChangeRequestRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void open_requests_are_limited_and_the_oldest_closed_ones_are_deleted() {
         for (int i = 1; i <= 101; i++) {
             create(i <= 100 ? 201 : 409, "{'name':'a','content':'" + i + "'}", ALICE);
@@ -347,6 +350,7 @@ class ChangeRequestRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void no_route_writes_to_a_protected_namespace_without_approval() throws IOException {
         review("{'name':'a','action':'canary','content':'canary','rule':{'labels':['l']}}");
         create(201, "{'name':'a','content':'x'}", ROOT);

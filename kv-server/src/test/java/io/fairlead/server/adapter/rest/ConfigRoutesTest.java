@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -177,6 +178,7 @@ class ConfigRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void last_hundred_versions_are_kept() {
         IntStream.rangeClosed(1, 102).forEach(i -> sendExpectingOk("PUT", "busy.txt", "text " + i));
 

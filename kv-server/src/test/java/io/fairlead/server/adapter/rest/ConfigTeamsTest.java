@@ -36,7 +36,7 @@ class ConfigTeamsTest {
 
     @BeforeAll
     static void startMemberWithTeams() throws IOException {
-        member = new TestMember("--bcrypt-cost=4");
+        member = new TestMember();
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http);
         addUser("orders", "write document orders*");

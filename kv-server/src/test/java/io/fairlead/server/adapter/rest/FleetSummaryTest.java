@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class FleetSummaryTest {
     }
 
     @Test
+    @Tag("extended")
     void service_that_lost_all_instances_stays_in_the_summary_and_the_metrics_also_after_a_restart(
             @TempDir Path directory) throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 1)) {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the clients that openapi-generator makes from the description that a member serves. */
-@Tag("extended")
+@Tag("exhaustive")
 class GeneratedClientsTest {
     private static final Path SCRIPT = Path.of("src/test/generated-clients/run").toAbsolutePath();
     private static final String DOCUMENTS = "/config/v1/documents/";

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -51,10 +52,7 @@ class NoLostChangeTest {
     @Test
     void acknowledged_changes_survive_and_unapproved_ones_stay_out() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--bcrypt-cost=4", "--election-timeout=1000")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).start()) {
             EmbeddedMember leader = kv.leader().orElseThrow();
             AuthFixture auth =
                     AuthFixture.enableAuth(new HttpTester(leader.endpoint().getPort()));

@@ -88,6 +88,7 @@ class PagedListsTest {
     }
 
     @Test
+    @Tag("extended")
     void outdated_client_comes_first_among_more_than_1000() {
         http.send("PUT", DOCUMENTS + "a", "1");
         http.send("GET", DOCUMENTS + "a?client=stuck");

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests quotas and default shares with two teams: ann has the namespace public, and bob has other. */
@@ -29,7 +30,7 @@ class QuotaRoutesTest {
     private final AuthFixture auth;
 
     QuotaRoutesTest() throws IOException {
-        member = new TestMember("--bcrypt-cost=4", "--quota-backend-bytes=4000000");
+        member = new TestMember("--quota-backend-bytes=4000000");
         http = new HttpTester(member.port());
         auth = AuthFixture.enableAuth(http)
                 .addUser("ann", "write namespace public")
@@ -114,6 +115,7 @@ class QuotaRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void documents_are_refused_only_to_leave_space_for_registrations() {
         String text = "x".repeat(100_000);
         // With their histories, these take 80% of the store.

@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -142,6 +143,7 @@ class RegistryRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void instance_without_heartbeats_expires_after_its_ttl() {
         registerInstance("mortal", "lives", ",\"ttlSeconds\":600");
         InstanceLease lease = InstanceLease.findForInstance(http, "mortal", "lives");
@@ -328,6 +330,7 @@ class RegistryRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void cached_list_of_a_large_service_reflects_changes() {
         String service = "crowded";
         IntStream.range(100, 200).forEach(i -> registerInstance(service, "i" + i, ""));

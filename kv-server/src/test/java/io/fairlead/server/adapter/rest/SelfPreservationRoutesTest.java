@@ -9,12 +9,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests self-preservation: when many instances miss heartbeats at once, the registry assumes a network failure and
  * suspends expiry.
  */
+@Tag("extended")
 class SelfPreservationRoutesTest {
     private static final String SERVICE = "/registry/v1/services/fleet";
 

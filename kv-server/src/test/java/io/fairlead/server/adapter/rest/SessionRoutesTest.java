@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how sign-in sessions start and end. */
@@ -59,6 +60,7 @@ class SessionRoutesTest {
     }
 
     @Test
+    @Tag("extended")
     void sessions_are_bounded_end_their_streams_and_leave_users_unchanged() throws Exception {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());

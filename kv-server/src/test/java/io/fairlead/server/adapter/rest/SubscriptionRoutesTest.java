@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -117,6 +118,7 @@ class SubscriptionRoutesTest {
             {'services':[{'service':'a','after':-1}]}  | must be a revision
             {'documents':[{}]}                         | 'name' is missing
             """)
+    @Tag("extended")
     void invalid_request_is_refused(String body, String reason) {
         HttpTester.HttpResult response = http.send("POST", PATH, body.replace('\'', '"'));
 

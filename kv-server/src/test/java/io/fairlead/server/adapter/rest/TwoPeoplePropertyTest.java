@@ -24,12 +24,14 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Generates teams with people, groups, grants, tokens and a tight quota. The test knows which person uses a credential,
  * and the server does not. Each author first tries to publish alone, with every credential that they hold.
  */
+@Tag("extended")
 class TwoPeoplePropertyTest {
     private static final long FIRST_SEED = Long.getLong("review.seed", 1);
     private static final int TEAMS = Integer.getInteger("review.teams", 3);
@@ -38,7 +40,7 @@ class TwoPeoplePropertyTest {
 
     @Test
     void each_publication_takes_two_people_and_leaves_every_document_a_rollback() throws IOException {
-        try (TestMember member = new TestMember("--bcrypt-cost=4")) {
+        try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());
             AuthFixture auth = AuthFixture.enableAuth(http);
             int publications = 0;

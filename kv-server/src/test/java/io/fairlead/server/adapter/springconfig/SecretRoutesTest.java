@@ -31,7 +31,7 @@ class SecretRoutesTest {
     void startMemberWithAuth(@TempDir Path directory) throws IOException {
         Path keys = Files.writeString(directory.resolve("keys"), "shared\n[public/*/vault*]\nown\n");
         audit = directory.resolve("audit.log");
-        member = new TestMember("--encrypt-key-file=" + keys, "--bcrypt-cost=4", "--audit-log-path=" + audit);
+        member = new TestMember("--encrypt-key-file=" + keys, "--audit-log-path=" + audit);
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http)
                 .addUser("orders", "write document orders*")

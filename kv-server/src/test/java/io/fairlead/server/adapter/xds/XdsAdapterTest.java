@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.RangeRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -32,6 +33,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the xDS adapter with gRPC's xDS resolver and with Envoy's protobuf messages. */
@@ -45,8 +47,9 @@ class XdsAdapterTest {
      * that sent it.
      */
     @Test
+    @Tag("extended")
     void grpc_client_balances_by_weight_and_avoids_a_draining_instance() {
-        try (EmbeddedKv kv = EmbeddedKv.builder().members(3).start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).start()) {
             EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
             List<EmbeddedMember> others =
                     kv.members().stream().filter(member -> member != leader).toList();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -21,10 +22,11 @@ import org.apache.curator.x.discovery.ServiceCache;
 import org.apache.curator.x.discovery.ServiceDiscovery;
 import org.apache.curator.x.discovery.ServiceDiscoveryBuilder;
 import org.apache.curator.x.discovery.ServiceInstance;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests unmodified Apache Curator recipes during a leader failure. */
-@KvCluster(members = 3, options = "--election-timeout=1000")
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 class CuratorTest {
     static CuratorFramework connect(EmbeddedKv kv, int timeoutMillis) throws InterruptedException {
         CuratorFramework client = CuratorFrameworkFactory.newClient(
@@ -38,6 +40,7 @@ class CuratorTest {
     }
 
     @Test
+    @Tag("extended")
     void locks_and_caches_survive_a_failover(EmbeddedKv kv) throws Exception {
         try (CuratorFramework client = connect(kv, 30_000);
                 CuratorFramework other = connect(kv, 30_000);

@@ -12,6 +12,7 @@ import io.fairlead.kv.proto.TreeResponse;
 import io.fairlead.kv.proto.TreeWrite;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.server.AdapterSupport;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.api.http.BasicAuthenticator;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -38,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests ZooKeeper's guarantees for sessions, ordering and watches with the standard ZooKeeper client. */
-@KvCluster(members = 3, options = "--election-timeout=1000")
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 class ZooKeeperAdapterTest {
     private final List<ZooKeeper> opened = new ArrayList<>();
     private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
@@ -78,6 +79,7 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
+    @Tag("extended")
     void watches_fire_after_reconnecting_for_changes_missed_while_disconnected(EmbeddedKv kv) throws Exception {
         EmbeddedMember leader = AdapterSupport.awaitLeader(kv);
         EmbeddedMember first = AdapterSupport.otherRunningMember(kv, leader);
@@ -143,6 +145,7 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
+    @Tag("extended")
     void pipelined_requests_run_in_order_and_watch_events_precede_responses(EmbeddedKv kv) throws Exception {
         ZooKeeper zk = connect(40_000, AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv)));
         createZnode(zk, "/order", CreateMode.PERSISTENT);
@@ -201,6 +204,7 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
+    @Tag("extended")
     void digest_authentication_applies_the_users_roles() throws Exception {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             EmbeddedMember member = kv.members().get(0);
@@ -239,6 +243,7 @@ class ZooKeeperAdapterTest {
     }
 
     @Test
+    @Tag("extended")
     void small_writes_to_a_large_node_are_split_across_log_entries(EmbeddedKv kv) throws Exception {
         ZooKeeper zk = connect(40_000, AdapterSupport.awaitLeader(kv));
         zk.create("/long", new byte[1_000_000], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);

@@ -32,6 +32,7 @@ import org.apache.zookeeper.server.auth.DigestLoginModule;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the ZooKeeper client with SASL, against a member with authentication enabled and raised limits. */
@@ -140,6 +141,7 @@ class ZooKeeperOptionsTest {
     }
 
     @Test
+    @Tag("extended")
     void configured_session_timeout_and_znode_size_limits_apply() throws Exception {
         ZooKeeper zk = connectWithSasl("root:root", 600_000);
         zk.create("/large", new byte[16_777_100], Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);

@@ -5,14 +5,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.AppenderBase;
+import ch.qos.logback.classic.Level;
 import com.google.protobuf.ByteString;
 import io.fairlead.kv.proto.Znode;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.AuthFixture;
+import io.fairlead.server.CapturedLog;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -53,11 +52,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
+import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests ZooKeeper permissions through Curator, with two teams, a read-only user and anonymous callers. */
 @Tag("extended")
 class ZooKeeperTeamsTest {
+    @RegisterExtension
+    static final CapturedLog LOG = new CapturedLog(RefusalLog.class.getName(), Level.WARN);
+
     private static final byte[] INSTANCE = "{\"address\":\"192.0.2.9\",\"port\":80}".getBytes(UTF_8);
     private static EmbeddedKv kv;
     private static EmbeddedMember member;
@@ -377,32 +379,18 @@ class ZooKeeperTeamsTest {
 
     @Test
     void znode_that_does_not_become_an_instance_is_logged_with_the_cause() throws Exception {
-        BlockingQueue<String> lines = new LinkedBlockingQueue<>();
-        AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
-            @Override
-            protected void append(ILoggingEvent event) {
-                lines.add(event.getFormattedMessage());
-            }
-        };
-        appender.start();
-        Logger logger = (Logger) LoggerFactory.getLogger(RefusalLog.class);
-        logger.addAppender(appender);
-        try {
-            String url = URLEncoder.encode("dubbo://host_name/com.c.Stock?token=secret", UTF_8);
-            teams.sendAsRoot("POST", "/znodes/v1/dubbo/com.c.Stock/providers/" + URLEncoder.encode(url, UTF_8), "");
-            teams.sendAsRoot("POST", "/znodes/v1/services/logged/text", "text");
-            connectZooKeeper("broad:broad")
-                    .create("/services/logged/broad", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
+        String url = URLEncoder.encode("dubbo://host_name/com.c.Stock?token=secret", UTF_8);
+        teams.sendAsRoot("POST", "/znodes/v1/dubbo/com.c.Stock/providers/" + URLEncoder.encode(url, UTF_8), "");
+        teams.sendAsRoot("POST", "/znodes/v1/services/logged/text", "text");
+        connectZooKeeper("broad:broad")
+                .create("/services/logged/broad", INSTANCE, Ids.OPEN_ACL_UNSAFE, CreateMode.EPHEMERAL);
 
-            eventually(() -> assertThat(String.join("\n", lines))
-                    .contains(
-                            "is not an instance: path=/services/logged/text cause=its data is not JSON",
-                            "path=/services/logged/broad cause=its writer 'broad' may not write the service 'logged'",
-                            "com.c.Stock cause=the znode name is not a Dubbo provider URL")
-                    .doesNotContain("secret"));
-        } finally {
-            logger.detachAppender(appender);
-        }
+        eventually(() -> assertThat(String.join("\n", LOG.messages()))
+                .contains(
+                        "is not an instance: path=/services/logged/text cause=its data is not JSON",
+                        "path=/services/logged/broad cause=its writer 'broad' may not write the service 'logged'",
+                        "com.c.Stock cause=the znode name is not a Dubbo provider URL")
+                .doesNotContain("secret"));
     }
 
     @Test

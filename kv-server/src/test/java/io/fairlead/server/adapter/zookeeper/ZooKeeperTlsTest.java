@@ -20,10 +20,12 @@ import org.apache.zookeeper.data.ACL;
 import org.apache.zookeeper.data.Id;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the ZooKeeper client against a member that requires mutual TLS. */
+@Tag("extended")
 class ZooKeeperTlsTest {
     private final int port = FreePort.next();
 

@@ -8,6 +8,7 @@ import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.HttpTester.HttpResult;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -17,6 +18,7 @@ import io.fairlead.server.replica.StoreOps;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the error response headers that tell a client whether a request is safe to retry. */
@@ -61,11 +63,9 @@ class OutcomeHeadersTest {
     }
 
     @Test
+    @Tag("extended")
     void partitioned_leader_reports_an_appended_write_as_unknown_and_later_requests_as_not_applied() {
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--election-timeout=1000", "--heartbeat-interval=100")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3, "--heartbeat-interval=100").start()) {
             for (EmbeddedMember member : kv.members()) {
                 Replica replica = member.server().replica();
                 for (String method : List.of("GET", "PUT")) {

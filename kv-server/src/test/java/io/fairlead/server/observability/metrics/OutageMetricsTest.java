@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -45,6 +46,7 @@ class OutageMetricsTest {
     }
 
     @Test
+    @Tag("extended")
     void expired_tokens_are_counted_and_do_not_hide_the_next_expiry() throws Exception {
         try (TestMember member = new TestMember()) {
             HttpTester http = new HttpTester(member.port());

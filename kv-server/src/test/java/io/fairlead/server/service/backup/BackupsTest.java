@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -46,6 +47,7 @@ class BackupsTest {
     }
 
     @Test
+    @Tag("extended")
     void empty_cluster_keeps_and_reports_earlier_backups_and_a_restored_one_only_keeps_them() throws Exception {
         String metric = "fairlead_backup_other_history_files";
         try (TestMember first = startWithBackups()) {

@@ -7,6 +7,7 @@ import io.fairlead.server.HttpTester;
 import io.fairlead.server.TestMember;
 import java.io.IOException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HistoryTrimmerTest {
@@ -20,6 +21,7 @@ class HistoryTrimmerTest {
     }
 
     @Test
+    @Tag("extended")
     void history_of_a_large_document_is_trimmed_without_affecting_a_small_one() throws IOException {
         try (TestMember member = new TestMember("--quota-backend-bytes=4000000")) {
             HttpTester http = new HttpTester(member.port());

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.sun.net.httpserver.HttpServer;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.service.registry.InstanceKey;
@@ -35,10 +36,8 @@ class ChecksInClusterTest {
     private final Map<String, Integer> statuses = new ConcurrentHashMap<>();
     private final Map<Integer, HttpTester> clients = new ConcurrentHashMap<>();
     private final HttpServer target = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    private final EmbeddedKv cluster = EmbeddedKv.builder()
-            .members(3)
-            .options("--registry-check-allow=127.0.0.1")
-            .start();
+    private final EmbeddedKv cluster =
+            TestFlags.cluster(3, "--registry-check-allow=127.0.0.1").start();
 
     ChecksInClusterTest() throws IOException {
         target.createContext("/", exchange -> {

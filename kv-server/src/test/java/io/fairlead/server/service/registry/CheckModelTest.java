@@ -12,18 +12,16 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests an instance's list of checks, and its conversion from and to the older stored formats. */
 class CheckModelTest {
-    private static final String LEGACY_JSON = """
-            {"service":"web","id":"w","host":"10.0.0.1","port":80,"status":"DOWN","healthy":false,"registeredMillis":5,"ttlSeconds":70,
-             "silence":{"afterSeconds":10,"isOver":false},"check":{"kind":"http","port":81,"path":"/up"},
-             "extras":{"consul.said":"critical","consul.output":"disk","consul.checks":%s}}""";
     private static final String DEFINITIONS = """
             [{"id":"t","name":"T","notes":"","kind":"ttl","target":"","ttlSeconds":10,"leaveSeconds":60,"failures":1},
              {"id":"h","name":"H","notes":"","kind":"http","target":"http://localhost:81/up","intervalSeconds":5,"failures":1}]""";
 
     private static Instance legacyInstance() {
-        return InstanceJson.read(LEGACY_JSON
-                .formatted(InstanceJson.writeValue(DEFINITIONS).toStringUtf8())
-                .getBytes(UTF_8));
+        String json = """
+            {"service":"web","id":"w","host":"10.0.0.1","port":80,"status":"DOWN","healthy":false,"registeredMillis":5,"ttlSeconds":70,
+             "silence":{"afterSeconds":10,"isOver":false},"check":{"kind":"http","port":81,"path":"/up"},
+             "extras":{"consul.said":"critical","consul.output":"disk","consul.checks":%s}}""".formatted(InstanceJson.writeValue(DEFINITIONS).toStringUtf8());
+        return InstanceJson.read(json.getBytes(UTF_8));
     }
 
     private static InstanceBuilder instanceBuilder() {

@@ -52,7 +52,7 @@ class DeregistrationLimitsTest {
     private static String token;
 
     /** A request of the team. {@code %s} stands for the name of a service. */
-    private record Call(String method, String path, String body) {
+    record Call(String method, String path, String body) {
         HttpResult send(String service) {
             return http.send(
                     method,
@@ -70,7 +70,7 @@ class DeregistrationLimitsTest {
         }
     }
 
-    private record Way(String service, Call registration, Call deregistration) {}
+    record Way(String service, Call registration, Call deregistration) {}
 
     static List<Way> ways() {
         return List.of(
@@ -113,7 +113,7 @@ class DeregistrationLimitsTest {
     @BeforeAll
     static void registerAndExceedAllLimits() throws Exception {
         int zooKeeperPort = FreePort.next();
-        member = new TestMember("--bcrypt-cost=4", "--zookeeper-port=" + zooKeeperPort, "--consul-key-prefix=/kv/");
+        member = new TestMember("--zookeeper-port=" + zooKeeperPort, "--consul-key-prefix=/kv/");
         http = new HttpTester(member.port());
         teams = AuthFixture.enableAuth(http)
                 .addUser("team", "write service *", "write node *", "write consul-key *", "write znode /");

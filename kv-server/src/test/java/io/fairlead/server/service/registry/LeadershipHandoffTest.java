@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.limits.IndexAllowance;
@@ -12,15 +13,14 @@ import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.StoreOps;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class LeadershipHandoffTest {
     @Test
     void leadership_goes_to_the_only_member_that_can_hold_the_registry() {
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                .members(3)
-                .options("--election-timeout=1000")
-                .start()) {
+        try (EmbeddedKv kv = TestFlags.cluster(3).start()) {
             EmbeddedMember last = AdapterSupport.otherRunningMember(kv, AdapterSupport.awaitLeader(kv));
             HttpTester http = AdapterSupport.httpClientFor(last);
             List<IndexAllowance.Index> ballast = kv.members().stream()

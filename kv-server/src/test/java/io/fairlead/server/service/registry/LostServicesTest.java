@@ -3,14 +3,17 @@ package io.fairlead.server.service.registry;
 import static io.fairlead.server.AdapterSupport.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dismissal of services that have lost all instances. */
-@KvCluster(members = 3)
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
+@Tag("extended")
 class LostServicesTest {
     @Test
     void dismissal_applies_on_all_members_and_after_a_restart_until_the_next_loss(EmbeddedKv kv) {

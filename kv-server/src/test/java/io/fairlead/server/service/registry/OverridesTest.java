@@ -9,6 +9,7 @@ import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -81,6 +82,7 @@ class OverridesTest {
     }
 
     @Test
+    @Tag("extended")
     void overrides_survive_an_expiry_and_a_restart_but_not_a_deregistration(EmbeddedKv kv) {
         drainAndAwaitExpiry("away/instances/back");
         kv.members().get(0).stop();
@@ -101,6 +103,7 @@ class OverridesTest {
     }
 
     @Test
+    @Tag("extended")
     void overrides_of_an_expired_instance_are_deleted_after_the_retention() {
         try (EmbeddedKv kv =
                 EmbeddedKv.builder().options("--registry-override-retention=1s").start()) {
@@ -251,6 +254,7 @@ class OverridesTest {
     }
 
     @Test
+    @Tag("extended")
     void permission_on_a_service_covers_its_overrides_and_is_needed_for_unchanged_requests_too() {
         try (EmbeddedKv kv = EmbeddedKv.start()) {
             RegistryClient open = new RegistryClient(kv.members().get(0));

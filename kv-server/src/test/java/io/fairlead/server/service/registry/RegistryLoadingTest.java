@@ -10,6 +10,7 @@ import io.fairlead.kv.watch.WatchSpec;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.RegistryRules;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
 import io.fairlead.server.embedded.KvCluster;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -32,7 +34,7 @@ import org.junit.jupiter.api.Test;
  * Tests that a member serves lookups of individual services while it loads the registry, and that a lagging cache
  * reloads instead of replaying a long history.
  */
-@KvCluster(members = 3, options = "--election-timeout=1000")
+@KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 class RegistryLoadingTest {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final ManualWorker worker = new ManualWorker();
@@ -146,7 +148,7 @@ class RegistryLoadingTest {
                 .toList();
     }
 
-    private static <T> T join(CompletionStage<T> stage) {
+    private static <T extends @Nullable Object> T join(CompletionStage<T> stage) {
         return stage.toCompletableFuture().join();
     }
 }

@@ -24,6 +24,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -228,6 +229,7 @@ class RegistryWritesTest {
     }
 
     @Test
+    @Tag("extended")
     void concurrent_changes_of_one_instance_all_succeed_and_none_is_lost() {
         client.sendExpectingOk("PUT", "/v1/agent/service/register", RegistryClient.consulRegistrationJson("busy", ""));
         ExecutorService threads = Executors.newFixedThreadPool(80);
@@ -267,6 +269,7 @@ class RegistryWritesTest {
     }
 
     @Test
+    @Tag("extended")
     void full_store_accepts_health_updates_drains_and_deregistrations_but_no_new_instances() {
         client.sendExpectingOk("PUT", "full/instances/a", "{'host':'h','ttlSeconds':600}");
         client.sendExpectingOk(
@@ -347,6 +350,7 @@ class RegistryWritesTest {
     }
 
     @Test
+    @Tag("extended")
     void consistent_read_is_answered_while_the_cache_catches_up_from_disk() {
         // One revision of more than 16 MiB does not fit into the watchers' memory.
         TxnRequest.Builder rewrite = TxnRequest.newBuilder();

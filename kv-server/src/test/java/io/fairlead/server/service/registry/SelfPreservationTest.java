@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -259,6 +260,7 @@ class SelfPreservationTest {
 
     @ParameterizedTest(name = "TTL {0} s every {1} s, and TTL {2} s every {3} s")
     @CsvSource({"30,10,30,10", "90,30,90,30", "10,3,90,30", "30,25,30,25", "30,27,30,27", "0,0,0,0", "15,5,0,0"})
+    @Tag("extended")
     void a_quarter_that_is_cut_off_stays(int ttl, int interval, int otherTtl, int otherInterval) {
         List<Client> some = fleet(50, ttl, interval);
         List<Client> others = fleet(50, otherTtl, otherInterval);
@@ -357,6 +359,7 @@ class SelfPreservationTest {
 
     @ParameterizedTest
     @ValueSource(ints = {-3600, 3600})
+    @Tag("extended")
     void leader_changes_and_wall_clock_jumps_do_not_change_the_maximum_duration(int seconds) {
         List<Client> fleet = fleet(40, 3, 1);
         cut(fleet, 0, 20);
@@ -428,6 +431,7 @@ class SelfPreservationTest {
     }
 
     @Test
+    @Tag("extended")
     void large_namespace_is_sampled_and_only_when_a_removal_is_due() {
         int size = Integer.getInteger("fairlead.guard.instances", 12_000);
         List<Client> fleet = fleet(size, 3, 1);
@@ -458,6 +462,7 @@ class SelfPreservationTest {
 
     @ParameterizedTest
     @CsvSource({"4,UNKNOWN", "1,CONNECTED", "2,CONNECTED"})
+    @Tag("extended")
     void service_that_is_cut_off_is_offered_for_the_maximum_duration(int size, Reachability port) {
         service("other", 100);
         List<Client> orders = service("orders", size);
@@ -473,6 +478,7 @@ class SelfPreservationTest {
     }
 
     @Test
+    @Tag("extended")
     void hold_for_one_service_does_not_shorten_that_for_a_later_network_failure() {
         List<Client> fleet = service("other", 20);
         List<Client> frozen = service("frozen", 1);
@@ -513,6 +519,7 @@ class SelfPreservationTest {
     }
 
     @Test
+    @Tag("extended")
     void small_service_stays_offered_after_the_others_that_were_cut_off_are_removed() {
         List<Client> large = service("large", 100);
         List<Client> small = service("small", 2);

@@ -9,6 +9,7 @@ import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.AuthFixture;
 import io.fairlead.server.HttpTester;
 import io.fairlead.server.RestoredCluster;
+import io.fairlead.server.TestFlags;
 import io.fairlead.server.TestMember;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.EmbeddedMember;
@@ -32,10 +33,7 @@ class WebhookFailoverTest {
 
     @Test
     void receivers_that_fail_stall_and_redirect_get_all_events_in_order_across_a_leader_kill() throws IOException {
-        try (EmbeddedKv kv = EmbeddedKv.builder()
-                        .members(3)
-                        .options("--bcrypt-cost=4")
-                        .start();
+        try (EmbeddedKv kv = TestFlags.cluster(3).start();
                 Receiver healthy = new Receiver();
                 Receiver failing = new Receiver();
                 Receiver stalling = new Receiver();

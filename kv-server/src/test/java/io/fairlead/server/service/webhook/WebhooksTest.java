@@ -36,6 +36,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,9 +63,7 @@ class WebhooksTest {
     static void start(@TempDir Path shared) throws IOException {
         directory = shared;
         member = new TestMember(
-                "--bcrypt-cost=4",
-                "--audit-log-path=" + directory.resolve("audit"),
-                "--webhook-console-url=https://console.test/ui/");
+                "--audit-log-path=" + directory.resolve("audit"), "--webhook-console-url=https://console.test/ui/");
         http = new HttpTester(member.port());
         auth = AuthFixture.enableAuth(http);
     }
@@ -187,6 +186,7 @@ class WebhooksTest {
     }
 
     @Test
+    @Tag("extended")
     void only_the_last_instance_and_its_return_are_announced_and_an_idle_webhook_writes_nothing() {
         create(",'events':['service']");
         register("a", 1);
@@ -246,6 +246,7 @@ class WebhooksTest {
     }
 
     @Test
+    @Tag("extended")
     void oldest_events_are_dropped_at_the_limits_but_none_expires_while_the_receiver_works() {
         receiver.status = 500;
         create("");

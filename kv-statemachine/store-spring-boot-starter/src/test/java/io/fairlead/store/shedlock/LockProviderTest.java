@@ -20,6 +20,7 @@ import net.javacrumbs.shedlock.support.LockException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -113,6 +114,7 @@ class LockProviderTest {
     }
 
     @Test
+    @Tag("extended")
     void extension_moves_the_deadline() {
         SimpleLock lock = lock(first).orElseThrow();
         clock.advance(AT_LEAST);

@@ -30,6 +30,7 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.support.LockException;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,6 +120,7 @@ class AutoConfigurationTest {
     }
 
     @Test
+    @Tag("extended")
     void store_needs_no_optional_library() {
         application("~directory=" + directory, "~token=")
                 .withClassLoader(

@@ -100,6 +100,7 @@ final class SecureServers implements AutoCloseable {
                 .collect(Collectors.joining(","));
         MemberFlags flags = new MemberFlags(
                         "n" + index, directory.resolve("n" + index), endpoints.get(index), peers.get(index), cluster)
+                .set("--election-timeout", "1000") // A busy machine must not cause an election.
                 .set("--cert-file", tls.certificate().toString())
                 .set("--key-file", tls.key().toString());
         return Server.start(Settings.parse(flags.toArguments().toArray(String[]::new)));

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,6 +50,7 @@ class CodecTest {
     class Encoding {
         @ParameterizedTest(name = "seed {0}")
         @MethodSource("io.fairlead.raft.netty.codec.CodecTest#seeds")
+        @Tag("extended")
         void messages_round_trip_with_any_stream_fragmentation(long seed) {
             Random random = new Random(seed);
             List<String> sent = new ArrayList<>();
@@ -179,6 +181,7 @@ class CodecTest {
 
         @ParameterizedTest(name = "seed {0}")
         @MethodSource("io.fairlead.raft.netty.codec.CodecTest#seeds")
+        @Tag("extended")
         void frame_with_flipped_bit_is_rejected(long seed) {
             Random random = new Random(seed);
             RaftMessage message = Samples.randomMessage(random);
@@ -205,6 +208,7 @@ class CodecTest {
 
         @ParameterizedTest(name = "seed {0}")
         @MethodSource("io.fairlead.raft.netty.codec.CodecTest#seeds")
+        @Tag("extended")
         void random_frame_body_causes_no_unexpected_exception(long seed) {
             Random random = new Random(seed);
             byte[] noise = new byte[1 + random.nextInt(300)];

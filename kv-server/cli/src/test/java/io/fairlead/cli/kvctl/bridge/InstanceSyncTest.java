@@ -22,6 +22,7 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -190,6 +191,7 @@ class InstanceSyncTest {
     }
 
     @Property(tries = 400, seed = "1")
+    @Tag("extended")
     void any_history_converges_and_then_causes_no_writes(@ForAll("histories") List<Step> history) {
         World world = new World();
         history.forEach(world::apply);

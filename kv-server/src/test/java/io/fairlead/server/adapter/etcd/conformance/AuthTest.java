@@ -57,6 +57,7 @@ import io.fairlead.server.TestMember;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests authentication and authorization. */
@@ -200,6 +201,7 @@ class AuthTest extends ConformanceTest {
     }
 
     @Test
+    @Tag("extended")
     void invalid_token_is_rejected() {
         for (String token : new String[] {"x", "byJWtJwZRrDYJkKH.42", fetchAuthToken("ann", "ann") + "x"}) {
             GrpcTestClient forger = etcd.grpcClient().withToken(token);

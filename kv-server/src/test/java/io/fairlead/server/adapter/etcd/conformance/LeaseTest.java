@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import java.util.List;
 import java.util.UUID;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests leases and the keys that are attached to them. */
@@ -150,6 +151,7 @@ class LeaseTest extends ConformanceTest {
     }
 
     @Test
+    @Tag("extended")
     void unrenewed_lease_expires_and_its_keys_are_deleted() throws Exception {
         long before = put("a", "0");
         // Retry, because the lease can expire before the put on a slow machine.

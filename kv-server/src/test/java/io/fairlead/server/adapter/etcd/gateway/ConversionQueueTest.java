@@ -27,6 +27,7 @@ class ConversionQueueTest {
         private boolean completesImmediately;
 
         @Override
+        @SuppressWarnings("NullAway") // Vert.x declares the result as nullable, whatever the task returns.
         public <T> Future<T> executeBlocking(Callable<T> work, boolean ordered) {
             Promise<T> result = Promise.promise();
             Runnable finish = () -> {

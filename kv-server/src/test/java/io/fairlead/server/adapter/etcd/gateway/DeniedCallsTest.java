@@ -70,6 +70,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -341,6 +342,7 @@ class DeniedCallsTest {
     }
 
     @Test
+    @Tag("extended")
     void non_public_methods_and_gateway_paths_reject_an_expired_token() throws Exception {
         try (TestMember shortTtlMember = new TestMember("--auth-token-ttl=1");
                 GrpcTestClient anonymous = new GrpcTestClient("127.0.0.1:" + shortTtlMember.port())) {
@@ -367,6 +369,7 @@ class DeniedCallsTest {
     }
 
     @Test
+    @Tag("extended")
     void gateway_paths_enforce_the_same_authorization_as_grpc() throws Exception {
         Set<String> open = new HashSet<>();
         for (Map.Entry<String, String> route : GatewayRoutes.all().entrySet()) {

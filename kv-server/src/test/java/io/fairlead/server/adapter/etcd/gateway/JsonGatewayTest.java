@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -169,6 +170,7 @@ class JsonGatewayTest {
     }
 
     @Test
+    @Tag("extended")
     void oversized_request_is_rejected_and_later_requests_succeed() throws Exception {
         assertThat(put("large", "x".repeat(MAX_REQUEST_BYTES)).body()).contains("etcdserver: request is too large");
         assertThat(put("larger", "x".repeat(MAX_REQUEST_BYTES + (1 << 20))).statusCode())
@@ -178,6 +180,7 @@ class JsonGatewayTest {
     }
 
     @Test
+    @Tag("extended")
     void large_range_is_returned_completely() throws Exception {
         for (int i = 0; i < 60; i++) {
             put("long/" + (char) ('0' + i), "v".repeat(30_000));

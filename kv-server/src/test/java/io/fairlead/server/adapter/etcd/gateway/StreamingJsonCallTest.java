@@ -35,6 +35,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the wire format of streaming calls through the JSON gateway, using a fake Watch method. */
@@ -258,6 +259,7 @@ class StreamingJsonCallTest {
     }
 
     @Test
+    @Tag("extended")
     void sender_sees_backpressure_until_the_client_reads() throws Exception {
         int messages = 300; // These messages far exceed the socket buffers.
         try (RawHttpClient client = new RawHttpClient(createWatchJson("a"))) {
