@@ -147,7 +147,9 @@ MAVEN_HOME="${MAVEN_USER_HOME}/wrapper/dists/${distributionUrlNameMain-}/$(hash_
 
 exec_maven() {
   unset MVNW_VERBOSE MVNW_USERNAME MVNW_PASSWORD MVNW_REPOURL || :
-  exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
+  # Fairlead's only change to this script: two modules build at a time, unless an earlier argument says otherwise.
+  # In .mvn/maven.config, the option would make Maven 3.8 hang in goals such as dependency:get.
+  exec "$MAVEN_HOME/bin/$MVN_CMD" "$@" -T2 || die "cannot exec $MAVEN_HOME/bin/$MVN_CMD"
 }
 
 if [ -d "$MAVEN_HOME" ]; then

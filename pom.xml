@@ -22,6 +22,7 @@
     <module>raft-transport-netty</module>
     <module>kv-statemachine</module>
     <module>kv-statemachine/store</module>
+    <module>kv-server/console-libraries</module>
     <module>kv-server</module>
     <module>kv-server/cli</module>
     <module>kv-server/quickstart</module>
@@ -42,24 +43,24 @@
     <!-- Tests repeat little code, so the optimizing compiler would only take CPU time from them. Huge pages and fewer
          full collections save 6% more. The last two options are for systems without huge pages. -->
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:+UseTransparentHugePages -XX:+IgnoreUnrecognizedVMOptions -Xlog:pagesize=off</test.jvm>
-    <!-- Test JVMs of one module. Many tests wait, so .mvn/maven.config builds two modules at a time, and the two
-         modules that the others wait for get more JVMs. FreePort has ports for eight in all. -->
-    <forkCount>2</forkCount>
-    <forkCount.core>3</forkCount.core>
-    <forkCount.server>4</forkCount.server>
+    <test.heap>768m</test.heap>
+    <test.agent/>
+    <!-- Test JVMs of one module. Each must warm up again, so only the modules that the others wait for get two. -->
+    <forkCount>1</forkCount>
+    <forkCount.large>2</forkCount.large>
     <test.timeout>4m</test.timeout>                             <!-- for each test method -->
     <!-- Seconds for each test JVM. It also ends code that JUnit's timeout does not cover, such as constructors. -->
     <surefire.timeout>1800</surefire.timeout>
     <test.quiet>true</test.quiet>                               <!-- test output goes to target/surefire-reports -->
-    <excludedGroups>extended</excludedGroups>                   <!-- the profile of that name runs them -->
+    <excludedGroups>extended,exhaustive</excludedGroups>        <!-- the profiles of these names run them -->
     <api.except/>
     <api.exposed/>
-    <api.notIn7ed1d275>${japicmp.skip}</api.notIn7ed1d275>      <!-- whether the fourth release did not have the module -->
-    <api.notIn61e5d5b5>${api.notIn7ed1d275}</api.notIn61e5d5b5> <!-- whether the third release did not have the module -->
-    <api.notIn4c4a150>${api.notIn61e5d5b5}</api.notIn4c4a150>   <!-- whether the second release did not have the module -->
-    <api.isNew>${api.notIn4c4a150}</api.isNew>                  <!-- whether the first release did not have the module -->
     <japicmp.skip>false</japicmp.skip>
     <released.version>0.1.0-SNAPSHOT</released.version>
+    <archives.phase>none</archives.phase>                       <!-- see the profile "packages" -->
+    <sbom.phase>none</sbom.phase>
+    <javac.doclint>-Xdoclint:none</javac.doclint>
+    <javadoc.strict>false</javadoc.strict>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-01T00:00:00Z</project.build.outputTimestamp> <!-- makes builds reproducible; the release date -->
@@ -68,12 +69,12 @@
     <assertj.version>3.27.7</assertj.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <awaitility.version>4.3.0</awaitility.version>
-    <archunit.version>1.5.0</archunit.version>
+    <archunit.version>1.5.1</archunit.version>
     <errorprone.version>2.42.0</errorprone.version>             <!-- the last one that runs on JDK 17 -->
     <errorprone.annotations.version>2.50.0</errorprone.annotations.version>
     <grpc.version>1.85.1</grpc.version>                         <!-- tests only: through jetcd -->
     <guava.version>33.6.0-jre</guava.version>
-    <pcollections.version>4.0.1</pcollections.version>
+    <pcollections.version>4.0.2</pcollections.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jacoco.version>0.8.16</jacoco.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -81,24 +82,21 @@
     <jqwik.version>1.9.3</jqwik.version>                        <!-- pinned: the enforcer bans later ones -->
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
-    <logback.version>1.6.6</logback.version>
-    <micrometer.version>1.16.9</micrometer.version>
-    <netty.version>4.2.18.Final</netty.version>                 <!-- the newest whose native jars resolve -->
+    <logback.version>1.6.10</logback.version>
+    <micrometer.version>1.16.10</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <nullaway.jspecify>false</nullaway.jspecify>
-    <javac.checks>-Xlint:-processing</javac.checks>             <!-- a placeholder, which the profile "lint" replaces -->
-    <spotless.check.skip>true</spotless.check.skip>
-    <javac.warnings>-Werror</javac.warnings>
     <palantir-format.version>2.103.0</palantir-format.version>
     <java-diff-utils.version>4.18</java-diff-utils.version>
     <juniversalchardet.version>2.5.2</juniversalchardet.version>
     <jose4j.version>0.9.7</jose4j.version>
-    <nimbus-oidc.version>11.39</nimbus-oidc.version>
+    <nimbus-oidc.version>11.39.1</nimbus-oidc.version>
     <picocli.version>4.7.7</picocli.version>
     <snakeyaml.version>2.5</snakeyaml.version>
     <jackson.version>2.22.4</jackson.version>
-    <opentelemetry.version>1.69.0</opentelemetry.version>
-    <prometheus.version>1.9.0</prometheus.version>              <!-- the newest that resolves -->
+    <opentelemetry.version>1.69.1</opentelemetry.version>
+    <prometheus.version>1.9.0</prometheus.version>
     <protobuf.version>4.36.2</protobuf.version>                 <!-- the same for protoc -->
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -204,7 +202,6 @@
         <plugin><artifactId>maven-failsafe-plugin</artifactId><version>3.6.1</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.2.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
@@ -223,7 +220,7 @@
           <configuration>
             <newVersion><file><path>${project.build.directory}/${project.build.finalName}.jar</path></file></newVersion>
             <parameter>
-              <includes>${api}</includes>
+              <includes>${api}${api.exposed}</includes>
               <excludes>${api.except}</excludes>
               <includeExclusively>true</includeExclusively>     <!-- not the packages below them -->
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
@@ -249,26 +246,41 @@
             </parameter>
           </configuration>
         </plugin>
+        <plugin>
+          <groupId>com.diffplug.spotless</groupId>
+          <artifactId>spotless-maven-plugin</artifactId>
+          <configuration>
+            <java>
+              <includes><include>src/*/java/**/*.java</include></includes>
+              <palantirJavaFormat><version>${palantir-format.version}</version></palantirJavaFormat>
+              <removeUnusedImports/>
+              <formatAnnotations/>
+            </java>
+          </configuration>
+        </plugin>
+        <plugin>
+          <!-- The SBOM of a package that contains other projects' code. -->
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <configuration>
+            <outputDirectory>${project.build.outputDirectory}/META-INF/sbom</outputDirectory>
+            <outputName>${project.artifactId}.cdx</outputName>
+            <outputFormat>json</outputFormat>
+            <skipNotDeployed>false</skipNotDeployed>
+          </configuration>
+          <executions><execution><id>sbom</id><phase>${sbom.phase}</phase><goals><goal>makeBom</goal></goals></execution></executions>
+        </plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
-            <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic</arg>
-              <arg>${javac.warnings}</arg>
-              <arg>-XDcompilePolicy=simple</arg>
               <!-- Inline string concatenation: invokedynamic adds 10% to the startup time. -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>${javac.checks}</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
-              <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
       </plugins>
@@ -302,25 +314,24 @@
         </executions>
       </plugin>
       <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <configuration>
-          <java>
-            <includes><include>src/*/java/**/*.java</include></includes>
-            <palantirJavaFormat><version>${palantir-format.version}</version></palantirJavaFormat>
-            <removeUnusedImports/>
-            <formatAnnotations/>
-          </java>
-        </configuration>
+        <artifactId>maven-resources-plugin</artifactId>
         <executions>
-          <execution><id>format</id><phase>validate</phase><goals><goal>check</goal></goals></execution>
+          <execution>
+            <id>license</id>
+            <phase>process-resources</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.outputDirectory}/META-INF</outputDirectory>
+              <resources><resource><directory>${maven.multiModuleProjectDirectory}</directory><includes><include>LICENSE</include></includes></resource></resources>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.6.1</version>
         <configuration>
-          <argLine>-XX:+EnableDynamicAgentLoading -Dfork=${surefire.forkNumber} -Dfairlead.connectOnlyToLoopback=true "-Dcheckout=${maven.multiModuleProjectDirectory}" ${test.jvm}</argLine>
+          <argLine>@{test.agent} -Xmx${test.heap} -XX:+EnableDynamicAgentLoading -Dfairlead.connectOnlyToLoopback=true "-Dcheckout=${maven.multiModuleProjectDirectory}" ${test.jvm}</argLine>
           <redirectTestOutputToFile>${test.quiet}</redirectTestOutputToFile>
           <statelessTestsetInfoReporter><disable>${test.quiet}</disable></statelessTestsetInfoReporter>
           <properties>
@@ -344,6 +355,7 @@
       <!-- Mutation testing with PIT; the modules select the classes and the tests. See docs/testing/mutants.md. -->
       <id>mutation</id>
       <properties>
+        <excludedGroups>exhaustive</excludedGroups>
         <mutation.threads>2</mutation.threads>
         <mutation.timeout>8000</mutation.timeout> <!-- milliseconds that a test may take longer than usual -->
       </properties>
@@ -377,10 +389,20 @@
       </build>
     </profile>
     <profile>
+      <!-- Adds the archives and SBOMs, which no quick test needs. A build that skips the tests is run for its packages. -->
+      <id>packages</id>
+      <activation><property><name>skipTests</name></property></activation>
+      <properties>
+        <archives.phase>package</archives.phase>
+        <sbom.phase>prepare-package</sbom.phase>
+      </properties>
+    </profile>
+    <profile>
       <!-- Adds the source and Javadoc jars that Maven Central requires. -->
       <id>release</id>
       <properties>
-        <invoker.skip>true</invoker.skip>                       <!-- the examples have been tried by verify -->
+        <archives.phase>package</archives.phase>
+        <sbom.phase>prepare-package</sbom.phase>
       </properties>
       <build>
         <plugins>
@@ -394,7 +416,7 @@
               <additionalJOption>-J-Dfile.encoding=UTF-8</additionalJOption> <!-- otherwise some sources are read in the locale's encoding -->
               <quiet>true</quiet>
               <doclint>all,-missing</doclint>
-              <failOnWarnings>true</failOnWarnings>
+              <failOnWarnings>${javadoc.strict}</failOnWarnings>
               <bottom>Apache License, Version 2.0</bottom>      <!-- without it, the year of the build -->
             </configuration>
             <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
@@ -409,6 +431,19 @@
       <build>
         <plugins>
           <plugin>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>release-exists</id>
+                <inherited>false</inherited>
+                <goals><goal>enforce</goal></goals>
+                <configuration>
+                  <rules><requireFilesExist><files><file>${released}/raft-core-${released.version}.jar</file></files></requireFilesExist></rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
             <executions>
@@ -417,7 +452,7 @@
                 <phase>package</phase>
                 <goals><goal>cmp</goal></goals>
                 <configuration>
-                  <skip>${api.isNew}</skip>
+                  <parameter><ignoreMissingOldVersion>true</ignoreMissingOldVersion></parameter> <!-- a newer module -->
                   <oldVersion><file><path>${released}/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
                 </configuration>
               </execution>
@@ -427,86 +462,82 @@
       </build>
     </profile>
     <profile>
-      <!-- The formatter check, Error Prone and NullAway. They take five times as long as the compiler. Use it with "clean". -->
+      <!-- The formatter check, Error Prone and NullAway. Only this build fails on a compiler warning. Use it with "clean". -->
       <id>lint</id>
       <properties>
-        <!-- Identity is compared on purpose where it is compared; the newest Error Prone would have it annotated each time. -->
-        <!-- InlineMeSuggester asks for an annotation on deprecated methods, which would be a dependency of raft-core. -->
-        <javac.checks>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -Xep:ReferenceEquality:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF</javac.checks>
-        <spotless.check.skip>false</spotless.check.skip>
+        <javac.doclint>-Xdoclint:all/protected</javac.doclint>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <compilerArgs combine.children="append">
+                  <arg>-Xlint:all,-processing,-requires-automatic,-requires-transitive-automatic</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <!-- Identity is compared on purpose where it is compared; the newest Error Prone would have it annotated each time. -->
+                  <!-- InlineMeSuggester asks for an annotation on deprecated methods, which would be a dependency of raft-core. -->
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=${nullaway.jspecify} -Xep:ReferenceEquality:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineMeSuggester:OFF</arg>
+                </compilerArgs>
+                <annotationProcessorPaths>
+                  <path><groupId>com.google.errorprone</groupId><artifactId>error_prone_core</artifactId><version>${errorprone.version}</version></path>
+                  <path><groupId>com.uber.nullaway</groupId><artifactId>nullaway</artifactId><version>${nullaway.version}</version></path>
+                </annotationProcessorPaths>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions><execution><id>format</id><phase>validate</phase><goals><goal>check</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- The second tier: slow tests, and those that need more than a JDK. No tier repeats another; see CONTRIBUTING.md. -->
+      <id>extended</id>
+      <properties>
+        <groups>extended</groups>
+        <excludedGroups>exhaustive,alone</excludedGroups>
+        <forkCount>2</forkCount>
+        <test.heap>3g</test.heap>
+        <test.timeout>12m</test.timeout>
+        <surefire.timeout>3600</surefire.timeout>
       </properties>
     </profile>
     <profile>
-      <!-- The long tests, and those that need more than a JDK. It does not repeat the others; see CONTRIBUTING.md. -->
-      <id>extended</id>
+      <!-- The third tier: tests of what rarely changes, such as older releases, mutants and containers. -->
+      <id>exhaustive</id>
       <properties>
-        <forkCount.core>2</forkCount.core>
-        <forkCount.server>2</forkCount.server>
+        <groups>exhaustive</groups>
+        <excludedGroups>alone</excludedGroups>
+        <forkCount>2</forkCount>
+        <test.heap>3g</test.heap>
         <test.timeout>12m</test.timeout>
         <surefire.timeout>3600</surefire.timeout>
-        <groups>extended</groups>
-        <excludedGroups/>
-        <releases>${maven.multiModuleProjectDirectory}/chaos-tests/target/released</releases>
       </properties>
+    </profile>
+    <profile>
+      <!-- Writes the line coverage of each module by its own tests to target/site/jacoco. -->
+      <id>coverage</id>
       <build>
         <plugins>
           <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>fixtures</id>
-                <inherited>false</inherited>
-                <phase>generate-test-resources</phase>
-                <goals><goal>exec</goal></goals>
-                <configuration><executable>${project.basedir}/.ci/fixtures</executable></configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>api-of-4dddc04</id>
-                <phase>package</phase>
-                <goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${api.isNew}</skip>
-                  <oldVersion><file><path>${releases}/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
-                </configuration>
-              </execution>
-              <execution>
-                <id>api-of-4c4a150</id>
-                <phase>package</phase>
-                <goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${api.notIn4c4a150}</skip>
-                  <oldVersion><file><path>${releases}-4c4a150/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
-                  <parameter><includes>${api}${api.exposed}</includes></parameter>
-                </configuration>
-              </execution>
-              <execution>
-                <id>api-of-61e5d5b5</id>
-                <phase>package</phase>
-                <goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${api.notIn61e5d5b5}</skip>
-                  <oldVersion><file><path>${releases}-61e5d5b5/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
-                  <parameter><includes>${api}${api.exposed}</includes></parameter>
-                </configuration>
-              </execution>
-              <execution>
-                <id>api-of-7ed1d275</id>
-                <phase>package</phase>
-                <goals><goal>cmp</goal></goals>
-                <configuration>
-                  <skip>${api.notIn7ed1d275}</skip>
-                  <oldVersion><file><path>${releases}-7ed1d275/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
-                  <parameter><includes>${api}${api.exposed}</includes></parameter>
-                </configuration>
-              </execution>
-            </executions>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${jacoco.version}</version>
+            <configuration>
+              <propertyName>test.agent</propertyName>
+              <includes><include>io/fairlead/**</include></includes>
+              <excludes><exclude>**/proto/**</exclude><exclude>**/jmh_generated/**</exclude></excludes>
+            </configuration>
+            <executions><execution><goals><goal>prepare-agent</goal><goal>report</goal></goals></execution></executions>
           </plugin>
         </plugins>
       </build>
@@ -518,6 +549,7 @@
       <properties>
         <groups/>
         <excludedGroups/>
+        <test.heap>3g</test.heap>
         <test.quiet>false</test.quiet>
         <test.timeout>12m</test.timeout>
         <surefire.timeout>0</surefire.timeout>
@@ -531,9 +563,7 @@
         <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
         <enforcer.skip>true</enforcer.skip>
         <protobuf.skip>true</protobuf.skip>
-        <forkCount>1</forkCount>
-        <forkCount.core>1</forkCount.core>
-        <forkCount.server>1</forkCount.server>
+        <forkCount.large>1</forkCount.large>
       </properties>
     </profile>
     <profile>
@@ -544,22 +574,18 @@
       </modules>
     </profile>
     <profile>
-      <!-- For users who only run the product: warnings of a newer compiler must not fail their build. -->
-      <id>skip-checks</id>
-      <activation><property><name>skipChecks</name></property></activation>
+      <!-- Releases are built with Java 17. A warning of a newer Javadoc must not stop a user's build. -->
+      <id>release-jdk</id>
+      <activation><jdk>[17,18)</jdk></activation>
       <properties>
-        <javac.checks>-nowarn</javac.checks>
-        <javac.warnings>-nowarn</javac.warnings>
+        <javadoc.strict>true</javadoc.strict>
       </properties>
     </profile>
     <profile>
-      <!-- Checks that running servers behave like etcd. Everything is compiled, unchecked, and no other test runs. -->
+      <!-- Checks that running servers behave like etcd. Everything is compiled, and no other test runs. -->
       <id>conformance</id>
       <properties>
         <maven.test.skip>true</maven.test.skip>                 <!-- but not in kv-server -->
-        <invoker.skip>true</invoker.skip>
-        <javac.checks>-nowarn</javac.checks>
-        <javac.warnings>-nowarn</javac.warnings>
       </properties>
       <build>
         <plugins>
@@ -587,7 +613,7 @@
       <id>newest-checks</id>
       <activation><jdk>[22,)</jdk></activation>
       <properties>
-        <errorprone.version>2.50.0</errorprone.version>         <!-- needs JDK 21; the newest whose dependencies resolve -->
+        <errorprone.version>2.50.0</errorprone.version>         <!-- needs JDK 21 -->
         <nullaway.jspecify>true</nullaway.jspecify>             <!-- generics too; needs JDK 22, or 17.0.19 / 21.0.8 with a flag -->
       </properties>
     </profile>

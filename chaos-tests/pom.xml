@@ -55,7 +55,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <arg>-Xdoclint:all/protected</arg>
+            <arg>${javac.doclint}</arg>
             <arg>-Xdoclint/package:io.fairlead.chaos,io.fairlead.chaos.kit</arg>
             <arg>-Xlint:-classfile</arg> <!-- as in kv-server -->
           </compilerArgs>

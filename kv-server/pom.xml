@@ -17,7 +17,7 @@
     <!-- Internal types that released signatures reach. They keep their names and members. -->
     <api.exposed>,io.fairlead.server.auth.Tokens,io.fairlead.server.consul.ConsulRules,io.fairlead.server.dns.DnsRules,io.fairlead.server.eureka.EurekaRules,io.fairlead.server.nacos.NacosRules,io.fairlead.server.zookeeper.ZooKeeperRules,io.fairlead.server.ops.Figure,io.fairlead.server.members.Members,io.fairlead.server.members.Members$Changed,io.fairlead.server.members.MemberChange*,io.fairlead.server.replica.Audit,io.fairlead.server.replica.Audit$Deed,io.fairlead.server.replica.Barriers,io.fairlead.server.replica.Caller,io.fairlead.server.replica.FloodGate$Lane,io.fairlead.server.replica.Refusals,io.fairlead.server.replica.Replica,io.fairlead.server.replica.Replica$*,io.fairlead.server.replica.ReplicaException*,io.fairlead.server.replica.SlowCalls*,io.fairlead.server.replica.Standing,io.fairlead.server.rpc.CallCounts,io.fairlead.server.rpc.Code,io.fairlead.server.rpc.LongMessage,io.fairlead.server.rpc.Reply,io.fairlead.server.rpc.Requests,io.fairlead.server.rpc.Responses,io.fairlead.server.rpc.Rpc*,io.fairlead.server.rpc.Streaming,io.fairlead.server.rpc.Tracer*,io.fairlead.server.rpc.Unary,io.fairlead.server.tls.Encryption,io.fairlead.server.tls.KeyFiles,io.fairlead.server.tls.OptionFile,io.fairlead.server.tls.TlsRules</api.exposed>
     <api.except>@io.fairlead.server.common.Internal</api.except>
-    <forkCount>${forkCount.server}</forkCount>
+    <forkCount>${forkCount.large}</forkCount>
     <!-- The last packages have short tests. In the file system's order, a long class can run last and alone. -->
     <surefire.runOrder>alphabetical</surefire.runOrder>
   </properties>
@@ -57,6 +57,7 @@
       <exclusions><exclusion><groupId>com.google.j2objc</groupId><artifactId>j2objc-annotations</artifactId></exclusion></exclusions>
     </dependency>
 
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-console-libraries</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope></dependency>
     <!-- For those who use @KvCluster, and have it. -->
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter-api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
@@ -82,28 +83,11 @@
           <execution>
             <id>console-libraries</id>
             <phase>process-resources</phase>
-            <goals><goal>unpack</goal></goals>
+            <goals><goal>unpack-dependencies</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/console-libraries</outputDirectory>
               <includes>**/LICENSE,**/htm/*/preact/standalone.module.js,**/diff/*/lib/index.mjs,**/uPlot.esm.js,**/codemirror*/*/dist/index.js,**/lezer*/*/dist/index.js,**/src/style-mod.js,**/find-cluster-break/*/src/index.js,**/marijn*/*/src/index.js,**/w3c-keyname/*/index.js,**/crelt/*/index.js,**/mode/yaml.js,**/mode/javascript.js,**/mode/properties.js,**/mode/toml.js</includes>
-              <artifactItems>
-                <artifactItem><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>diff</artifactId><version>5.1.0</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__state</artifactId><version>6.7.1</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__view</artifactId><version>6.43.7</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__commands</artifactId><version>6.10.4</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__language</artifactId><version>6.12.4</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__lint</artifactId><version>6.9.7</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__search</artifactId><version>6.5.11</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>codemirror__legacy-modes</artifactId><version>6.5.1</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__common</artifactId><version>1.5.2</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>lezer__highlight</artifactId><version>1.2.3</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>marijn__find-cluster-break</artifactId><version>1.0.3</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>style-mod</artifactId><version>4.1.3</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>w3c-keyname</artifactId><version>2.2.8</version></artifactItem>
-                <artifactItem><groupId>org.webjars.npm</groupId><artifactId>crelt</artifactId><version>1.0.7</version></artifactItem>
-              </artifactItems>
+              <includeGroupIds>org.mvnpm,org.webjars.npm</includeGroupIds>
             </configuration>
           </execution>
         </executions>
@@ -161,12 +145,16 @@
                 </exec>
                 <condition property="build.commit" value="${build.git}" else="unknown"><matches string="${build.git}" pattern="^[0-9a-f]"/></condition>
                 <checksum algorithm="SHA-256" totalproperty="build.sources" todir="${project.build.directory}/source-checksums" forceoverwrite="true">
-                  <fileset dir="${project.basedir}/.." includes="pom.xml raft-*/pom.xml kv-*/pom.xml raft-*/src/main/ kv-*/src/main/ kv-server/cli/src/main/ kv-server/dist/src/dist/" excludes="**/*.md"/>
+                  <fileset dir="${project.basedir}/.." includes="pom.xml raft-*/pom.xml kv-*/pom.xml kv-server/console-libraries/pom.xml raft-*/src/main/ kv-*/src/main/ kv-server/cli/src/main/ kv-server/dist/src/dist/" excludes="**/*.md"/>
                 </checksum>
-                <concat destfile="${project.build.outputDirectory}/io/fairlead/server/build.txt">
+                <concat destfile="${project.build.directory}/build.txt">
                   <string value="commit ${build.commit}, sources ${build.sources}"/>
                   <filterchain><replaceregex pattern="[0-9a-f]{54}$$" replace=""/></filterchain>
                 </concat>
+                <!-- Only if it has changed, because a new jar makes all dependent modules compile again. -->
+                <copy todir="${project.build.outputDirectory}/io/fairlead/server" overwrite="true">
+                  <fileset file="${project.build.directory}/build.txt"><different targetdir="${project.build.outputDirectory}/io/fairlead/server"/></fileset>
+                </copy>
               </target>
             </configuration>
           </execution>
@@ -193,15 +181,13 @@
       <id>conformance</id>
       <properties>
         <maven.test.skip>false</maven.test.skip>
+        <excludedGroups/>
         <test>io/fairlead/server/adapter/etcd/conformance/*Test,!InstalledEtcdTest</test>
       </properties>
     </profile>
     <profile>
-      <!-- A test that asserts response times must not share the processors with other tests. -->
+      <!-- A test that asserts response times, or uses the default election timeout, must not share the processors with other tests. -->
       <id>extended</id>
-      <properties>
-        <excludedGroups>alone</excludedGroups>
-      </properties>
       <build>
         <plugins>
           <plugin>

@@ -15,7 +15,7 @@
   <properties>
     <api>io.fairlead.raft,io.fairlead.raft.message,io.fairlead.raft.session,io.fairlead.raft.spi</api> <!-- the packages that are a promise: module-info has the same -->
     <api.except>io.fairlead.raft.session.Request$*</api.except> <!-- public as members of an interface that nobody else sees -->
-    <forkCount>${forkCount.core}</forkCount>
+    <forkCount>${forkCount.large}</forkCount>
   </properties>
 
   <dependencies>
@@ -29,11 +29,11 @@
   <build>
     <plugins>
       <plugin>
-        <!-- What an embedder sees (module-info's exports) has javadoc that is complete and holds together, or the compilation fails. -->
+        <!-- What an embedder sees (module-info's exports) has javadoc that is complete and holds together, or the lint build fails. -->
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <arg>-Xdoclint:all/protected</arg>
+            <arg>${javac.doclint}</arg>
             <arg>-Xdoclint/package:${api}</arg>
           </compilerArgs>
         </configuration>
@@ -75,7 +75,7 @@
         <mutate>io.fairlead.raft.runtime.*</mutate>
         <mutation.tests>io.fairlead.raft.runtime.*Test,io.fairlead.raft.RecoveryPlanTest</mutation.tests>
         <!-- Tests with real threads, which notice most mutations only by a timeout. -->
-        <mutation.slowTests>*BusyApplierTest,*CounterOnFilesTest,*EmbeddingTest,*FlightRecorderListenerTest,*InitialMembersTest,*GroupLifecycleTest,*GroupTurnoverTest,*InlineSyncPolicyTest,*LeaderChangesTest,*LeaderRequestsTest,*ManyGroupsTest,*MetricsListenerTest,*SingleThreadWorkersTest,*RepairOnFilesTest,*ReplicatedCounterTest,*SessionsOnClusterTest,*SnapshotTransferTest,*ConcurrentSnapshotTest,*ThreadWorkerTest,*TypedClientTest,*CallbackThreadTest</mutation.slowTests>
+        <mutation.slowTests>*BusyApplierTest,*CounterOnFilesTest,*EmbeddingTest,*FlightRecorderListenerTest,*InitialMembersTest,*GroupLifecycleTest,*GroupTurnoverTest,*InlineSyncPolicyTest,*LeaderChangesTest,*LeaderRequestsTest,*ManyGroupsTest,*MetricsListenerTest,*SingleThreadWorkersTest,*RepairOnFilesTest,*ReplicatedCounterTest,*SessionsOnClusterTest,*SmallHeapTest,*SnapshotTransferTest,*ConcurrentSnapshotTest,*ThreadWorkerTest,*TypedClientTest,*CallbackThreadTest</mutation.slowTests>
       </properties>
     </profile>
   </profiles>

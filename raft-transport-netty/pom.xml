@@ -14,7 +14,6 @@
 
   <properties>
     <api>io.fairlead.raft.netty</api> <!-- the packages that are a promise: module-info has the same -->
-    <forkCount>1</forkCount> <!-- Its tests count on ports that the system gives out to stay free. -->
   </properties>
 
   <dependencies>
@@ -42,7 +41,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <arg>-Xdoclint:all/protected</arg>
+            <arg>${javac.doclint}</arg>
             <arg>-Xdoclint/package:${api}</arg>
           </compilerArgs>
         </configuration>
@@ -51,7 +50,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <!-- generated classes print themselves by reflection -->
-          <argLine>-XX:+EnableDynamicAgentLoading --add-exports io.fairlead.raft.netty/io.fairlead.raft.netty.proto=ALL-UNNAMED ${test.jvm}</argLine>
+          <argLine>@{test.agent} -Xmx${test.heap} -XX:+EnableDynamicAgentLoading --add-exports io.fairlead.raft.netty/io.fairlead.raft.netty.proto=ALL-UNNAMED ${test.jvm}</argLine>
         </configuration>
       </plugin>
       <plugin>

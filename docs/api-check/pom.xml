@@ -20,7 +20,6 @@
     <japicmp.skip>true</japicmp.skip>
     <maven.javadoc.skip>true</maven.javadoc.skip>
     <maven.source.skip>true</maven.source.skip>
-    <forkCount>1</forkCount>
   </properties>
 
   <dependencies>

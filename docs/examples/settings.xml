@@ -1,16 +1,13 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What the build has downloaded already need not be downloaded again: its local repository serves as a remote one. -->
+<!-- The directory to which the release build deploys is the examples' only source of Fairlead's artifacts. -->
 <settings>
   <profiles>
     <profile>
-      <id>build</id>
-      <activation><activeByDefault>true</activeByDefault></activation>
+      <id>rehearsal</id>
       <repositories>
-        <repository><id>build</id><url>@localRepositoryUrl@</url></repository>
+        <repository><id>rehearsal</id><url>file://@released.artifacts@</url></repository>
       </repositories>
-      <pluginRepositories>
-        <pluginRepository><id>build</id><url>@localRepositoryUrl@</url></pluginRepository>
-      </pluginRepositories>
     </profile>
   </profiles>
+  <activeProfiles><activeProfile>rehearsal</activeProfile></activeProfiles>
 </settings>

@@ -15,6 +15,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <maven.deploy.skip>true</maven.deploy.skip>
+    <format.phase>none</format.phase>
   </properties>
 
   <dependencies>
@@ -47,7 +48,7 @@
         <configuration>
           <proc>none</proc>
           <showWarnings>true</showWarnings>
-          <compilerArgs><arg>-Xlint:all,-classfile,-processing</arg><arg>-Werror</arg></compilerArgs>
+          <compilerArgs><arg>-Xlint:all,-classfile,-processing</arg></compilerArgs>
         </configuration>
       </plugin>
       <plugin><artifactId>maven-resources-plugin</artifactId><version>3.5.0</version></plugin>
@@ -80,9 +81,19 @@
           </java>
         </configuration>
         <executions>
-          <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
+          <execution><id>format</id><phase>${format.phase}</phase><goals><goal>check</goal></goals></execution>
         </executions>
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>lint</id>
+      <properties>
+        <format.phase>validate</format.phase>
+        <maven.compiler.failOnWarning>true</maven.compiler.failOnWarning>
+      </properties>
+    </profile>
+  </profiles>
 </project>

@@ -15,7 +15,6 @@
 
   <properties>
     <api>io.fairlead.client</api>
-    <api.notIn4c4a150>true</api.notIn4c4a150>
   </properties>
 
   <dependencies>

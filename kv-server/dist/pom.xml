@@ -38,10 +38,20 @@
     <dependency><groupId>io.fairlead</groupId><artifactId>kv-server</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-console-libraries</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope></dependency> <!-- for the SBOM -->
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <configuration>
+          <projectType>application</projectType>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+          <outputName>sbom.cdx</outputName>
+        </configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -66,7 +76,20 @@
           <attach>false</attach>
           <tarLongFileMode>posix</tarLongFileMode>
         </configuration>
-        <executions><execution><id>dist</id><phase>package</phase><goals><goal>single</goal></goals></execution></executions>
+        <executions>
+          <execution>
+            <id>dist</id>
+            <phase>package</phase>
+            <goals><goal>single</goal></goals>
+            <configuration><formats><format>dir</format></formats></configuration>
+          </execution>
+          <execution>
+            <id>universal-archive</id>
+            <phase>${archives.phase}</phase>
+            <goals><goal>single</goal></goals>
+            <configuration><formats><format>tar.gz</format></formats></configuration>
+          </execution>
+        </executions>
       </plugin>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -82,6 +105,8 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
+                <!-- The assembly would keep the libraries and class archives of an earlier build. -->
+                <delete dir="${distribution.directory}/fairlead-kv-server/lib"/>
                 <delete dir="${project.build.directory}/rewritten"/>
                 <copy todir="${project.build.directory}/rewritten" flatten="true">
                   <file file="${io.fairlead:raft-core:jar}"/>
@@ -115,7 +140,7 @@
           <!-- The archive for this machine. The distribution does not depend on it, so the build continues where none can be made. -->
           <execution>
             <id>platform-archive</id>
-            <phase>package</phase>
+            <phase>${archives.phase}</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
@@ -129,7 +154,7 @@
           <!-- Members that are started from target/ load their classes from an archive. Where none can be made, they do without. -->
           <execution>
             <id>class-archive</id>
-            <phase>package</phase>
+            <phase>${archives.phase}</phase>
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
@@ -146,28 +171,20 @@
 
   <profiles>
     <profile>
-      <!-- ./quickstart needs the directory, but no archives. -->
+      <!-- ./quickstart needs only the class archive. -->
       <id>quickstart</id>
       <activation><property><name>quickstart</name></property></activation>
       <build>
         <plugins>
           <plugin>
-            <artifactId>maven-assembly-plugin</artifactId>
-            <configuration><formats><format>dir</format></formats></configuration>
-          </plugin>
-          <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
-            <executions><execution><id>platform-archive</id><phase>none</phase></execution></executions>
+            <executions><execution><id>class-archive</id><phase>package</phase></execution></executions>
           </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- Installs and runs each package. -->
-      <id>extended</id>
-      <properties>
-        <skipTests>false</skipTests>
-      </properties>
+      <id>exhaustive</id>
       <build>
         <plugins>
           <plugin>
@@ -179,22 +196,6 @@
                 <phase>integration-test</phase>
                 <goals><goal>test</goal></goals>
                 <configuration><includes><include>**/*IT.java</include></includes></configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>packages</id>
-                <phase>integration-test</phase>
-                <goals><goal>exec</goal></goals>
-                <configuration>
-                  <skip>${skipTests}</skip>
-                  <executable>${maven.multiModuleProjectDirectory}/.ci/packages</executable>
-                  <commandlineArgs>elsewhere archive standalone clone debian kubernetes</commandlineArgs>
-                </configuration>
               </execution>
             </executions>
           </plugin>

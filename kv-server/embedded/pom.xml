@@ -30,10 +30,20 @@
         <exclusion><groupId>com.nimbusds</groupId><artifactId>oauth2-oidc-sdk</artifactId></exclusion>
       </exclusions>
     </dependency>
+    <dependency><groupId>io.fairlead</groupId><artifactId>fairlead-console-libraries</artifactId><version>${project.version}</version><type>pom</type><scope>provided</scope></dependency> <!-- for the SBOM -->
   </dependencies>
 
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <!-- Otherwise a second build would shade the shaded jar, and keep its outdated classes. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><forceCreation>true</forceCreation></configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
@@ -87,7 +97,6 @@
                 <exclude>module-info.class</exclude>
                 <exclude>META-INF/versions/**</exclude> <!-- stays where it is when its package moves -->
                 <exclude>**/*.proto</exclude>
-                <exclude>META-INF/maven/**</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/*.kotlin_module</exclude>
                 <exclude>META-INF/LICENSE*</exclude> <!-- the same name in many jars; THIRD-PARTY-NOTICES.txt has each text -->
@@ -118,4 +127,39 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Its API is kv-server's, and so are its sources and Javadoc. -->
+      <id>release</id>
+      <properties>
+        <maven.source.skip>true</maven.source.skip>
+        <maven.javadoc.skip>true</maven.javadoc.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>sources-and-javadoc</id>
+                <phase>package</phase>
+                <goals><goal>run</goal></goals>
+                <configuration>
+                  <target>
+                    <copy todir="${project.build.directory}" overwrite="true">
+                      <fileset dir="${project.basedir}/../target" includes="*-sources.jar *-javadoc.jar"/>
+                      <globmapper from="kv-server-*" to="${project.artifactId}-*"/>
+                    </copy>
+                    <attachartifact file="${project.build.directory}/${project.build.finalName}-sources.jar" classifier="sources" type="jar"/>
+                    <attachartifact file="${project.build.directory}/${project.build.finalName}-javadoc.jar" classifier="javadoc" type="jar"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -15,7 +15,6 @@
 
   <properties>
     <api>io.fairlead.spring</api>
-    <api.isNew>true</api.isNew>
     <boot3.version>3.5.16</boot3.version>
     <boot4.version>4.1.3</boot4.version>
     <spring.version>6.2.11</spring.version>

@@ -16,7 +16,6 @@
   <!-- The tests are in src/it. The module docs/examples runs them on both generations of Spring Boot. -->
   <properties>
     <api>io.fairlead.spring.cloud</api>
-    <api.notIn4c4a150>true</api.notIn4c4a150>
     <boot3.version>3.5.16</boot3.version>
     <boot4.version>4.1.3</boot4.version>
     <logback.version>1.5.18</logback.version>                   <!-- Spring Boot 3 does not run on the server's -->

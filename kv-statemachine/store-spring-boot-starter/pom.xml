@@ -16,7 +16,6 @@
   <!-- The module docs/examples runs the tests in src/it, on Spring Boot 4. -->
   <properties>
     <api>io.fairlead.store.spring,io.fairlead.store.shedlock</api>
-    <api.notIn7ed1d275>true</api.notIn7ed1d275>
     <boot3.version>3.5.16</boot3.version>
     <boot4.version>4.1.3</boot4.version>
     <shedlock.version>7.9.0</shedlock.version>

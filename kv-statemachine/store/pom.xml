@@ -15,7 +15,6 @@
 
   <properties>
     <api>io.fairlead.store</api> <!-- the packages that are a promise: module-info has the same -->
-    <api.notIn61e5d5b5>true</api.notIn61e5d5b5>
   </properties>
 
   <dependencies>
@@ -38,15 +37,17 @@
   </dependencies>
 
   <build>
-    <resources>
-      <resource><directory>../..</directory><includes><include>LICENSE</include></includes><targetPath>META-INF</targetPath></resource>
-    </resources>
     <plugins>
+      <plugin>
+        <groupId>org.cyclonedx</groupId>
+        <artifactId>cyclonedx-maven-plugin</artifactId>
+        <configuration><includeProvidedScope>false</includeProvidedScope></configuration>
+      </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <compilerArgs combine.children="append">
-            <arg>-Xdoclint:all/protected</arg>
+            <arg>${javac.doclint}</arg>
             <arg>-Xdoclint/package:${api}</arg>
           </compilerArgs>
         </configuration>
@@ -93,9 +94,15 @@
                 <include>com/**</include>
                 <include>META-INF/native/*</include>
                 <include>META-INF/LICENSE</include>
+                <include>META-INF/maven/**</include> <!-- by which scanners recognize the libraries -->
+                <include>META-INF/sbom/*</include>
                 <include>META-INF/THIRD-PARTY-NOTICES.txt</include>
               </includes>
             </filter>
+            <!-- Duplicates, of which the plugin would warn. -->
+            <filter><artifact>io.fairlead:raft-*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+            <filter><artifact>io.fairlead:kv-*</artifact><excludes><exclude>META-INF/LICENSE</exclude></excludes></filter>
+            <filter><artifact>io.netty:*:*:linux-aarch_64</artifact><excludes><exclude>META-INF/maven/**</exclude></excludes></filter>
           </filters>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer"/>

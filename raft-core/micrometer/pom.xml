@@ -15,7 +15,6 @@
 
   <properties>
     <api>io.fairlead.raft.micrometer</api>
-    <api.isNew>true</api.isNew>
   </properties>
 
   <dependencies>

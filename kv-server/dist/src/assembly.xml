@@ -1,6 +1,5 @@
 <assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
   <id>dist</id>
-  <formats><format>dir</format><format>tar.gz</format></formats>
   <includeBaseDirectory>false</includeBaseDirectory>
   <fileSets>
     <fileSet><directory>src/dist/bin</directory><outputDirectory>bin</outputDirectory><fileMode>0755</fileMode><lineEnding>unix</lineEnding></fileSet>
@@ -10,7 +9,7 @@
     <fileSet><directory>src/dist/monitoring</directory><outputDirectory>monitoring</outputDirectory></fileSet>
     <fileSet><directory>src/dist</directory><outputDirectory>.</outputDirectory><includes><include>README.md</include><include>lib/defaults.options</include><include>Dockerfile</include><include>.dockerignore</include><include>compose.yaml</include><include>kubernetes/**</include></includes></fileSet>
     <fileSet><directory>${project.basedir}/../..</directory><outputDirectory>.</outputDirectory><includes><include>LICENSE</include><include>CHANGELOG.md</include><include>CONTRIBUTING.md</include><include>SECURITY.md</include></includes></fileSet>
-    <fileSet><directory>${project.build.directory}</directory><outputDirectory>.</outputDirectory><includes><include>THIRD-PARTY-NOTICES.txt</include></includes></fileSet>
+    <fileSet><directory>${project.build.directory}</directory><outputDirectory>.</outputDirectory><includes><include>THIRD-PARTY-NOTICES.txt</include><include>sbom.cdx.json</include></includes></fileSet>
     <!-- The manual, with the sources of its examples but without what running them leaves behind. -->
     <fileSet>
       <directory>${project.basedir}/../../docs</directory>

@@ -76,7 +76,11 @@ public final class ThirdPartyNotices {
         }
         Path output = Path.of(arguments[1]).toAbsolutePath();
         Files.createDirectories(output.getParent());
-        Files.writeString(output, notices.format());
+        String text = notices.format();
+        // A newer file would make the build compress its jars again.
+        if (!Files.exists(output) || !Files.readString(output).equals(text)) {
+            Files.writeString(output, text);
+        }
     }
 
     private void add(Path jar) throws IOException {
@@ -109,7 +113,9 @@ public final class ThirdPartyNotices {
             Map<String, ZipEntry> entries = new TreeMap<>();
             Collections.list(zip.entries()).forEach(entry -> entries.put(entry.getName(), entry));
             for (ZipEntry entry : entries.values()) {
-                if (LICENSE_FILE.matcher(entry.getName()).matches()) {
+                boolean isOwnLicense = entry.getName().equals("META-INF/LICENSE")
+                        && OWN_JAR.matcher(jar.getFileName().toString()).matches();
+                if (LICENSE_FILE.matcher(entry.getName()).matches() && !isOwnLicense) {
                     try (InputStream in = zip.getInputStream(entry)) {
                         String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
                         addText(text, library.name() + " (" + entry.getName() + ")");
