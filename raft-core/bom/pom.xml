@@ -83,6 +83,7 @@
       <id>release</id>
       <properties>
         <altDeploymentRepository>central::file://${maven.multiModuleProjectDirectory}/target/central</altDeploymentRepository>
+        <deployAtEnd>true</deployAtEnd> <!-- The BOM is built before the parent, whose "clean" deletes that directory. -->
       </properties>
     </profile>
     <profile>
