@@ -67,6 +67,8 @@ def main(repository: Path, work: Path) -> bool:
         if not installed.exists():
             installed.mkdir()
             passed &= run(first, Path.cwd())
+        while others and others[0].startswith("./mvnw"):
+            passed &= run(others.pop(0), Path.cwd())
         if any(MAVEN.search(line) for line in others):
             project = work / f"project {number}"
             create_project(page, project)

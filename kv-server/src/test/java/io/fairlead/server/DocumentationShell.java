@@ -3,6 +3,7 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,10 +87,7 @@ public final class DocumentationShell {
         boolean isServer = main.equals(Main.class.getName());
         String text = "#!/bin/sh\n"
                 + (isServer ? "echo $$ >> '" + directory + "/members.pid'\n" : "")
-                + "exec " + Path.of(System.getProperty("java.home"), "bin", "java")
-                + " -Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1"
-                + " -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -cp '"
-                + System.getProperty("java.class.path")
+                + "exec '" + String.join("' '", MemberProcess.javaCommandOfThisBuild())
                 + "' " + main + " \"$@\"" + (isServer ? " >> '" + directory + "/members.log' 2>&1" : "") + "\n";
         assertThat(Files.writeString(program, text).toFile().setExecutable(true))
                 .isTrue();

@@ -182,7 +182,7 @@ public final class ProcessCluster implements AutoCloseable {
         if (other != null) {
             return List.of(other);
         }
-        List<String> command = new ArrayList<>(MemberProcess.javaCommand(System.getProperty("java.class.path")));
+        List<String> command = new ArrayList<>(MemberProcess.javaCommandOfThisBuild());
         command.add("io.fairlead.server.Main");
         return command;
     }

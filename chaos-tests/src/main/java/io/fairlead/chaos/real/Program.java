@@ -23,9 +23,7 @@ public record Program(List<String> command) {
 
     /** Returns the command for this build's server: from the {@linkplain #shippedJars shipped jars}, or this JVM's class path. */
     public static Program ofThisBuild() {
-        return shippedJars()
-                .map(Program::ofBuild)
-                .orElseGet(() -> serverOnClassPath(System.getProperty("java.class.path")));
+        return new Program(MemberProcess.javaCommandOfThisBuild()).withOptions(MAIN);
     }
 
     /** Returns the jar directory of the distribution that {@code -Dshipped} names. Its bytecode differs from the class path's. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a snapshot that is far larger than the heap of the process that writes, sends, receives and restores it. */
 @Timeout(240)
-@Tag("extended")
+@Tag("exhaustive")
 class LargeSnapshotTest {
     private static final long MEBIBYTES = Long.getLong("mebibytes", 512);
     private static final long BLOCKS = MEBIBYTES * (1 << 20) / LargeState.BLOCK_BYTES;

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * old state or all have the new one.
  */
 @Timeout(240)
-@Tag("extended")
+@Tag("exhaustive")
 class RecoveryCrashTest {
     private static final long OLD_CLUSTER = 7;
     private static final long NEW_CLUSTER = 99;

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Model-checks every order of events in small clusters, more than a million states in total. */
-@Tag("extended")
+@Tag("exhaustive")
 class ExplorerTest {
     private static final long MAX_STATES = 20_000_000;
 

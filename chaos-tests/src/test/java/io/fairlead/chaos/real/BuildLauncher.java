@@ -1,5 +1,6 @@
 package io.fairlead.chaos.real;
 
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,16 +23,20 @@ final class BuildLauncher {
     private final Path scratch;
     private final Path archive;
     private final Program java;
-    private final boolean hasOnlyJars;
+    private final boolean needsArchive;
 
     /**
      * Uses the build in a directory of jars, or the current build if none is given. Missing libraries come from this
      * JVM's class path.
      */
-    BuildLauncher(Optional<Path> build, Path scratch) throws IOException {
-        Optional<Path> jars = build.or(Program::shippedJars);
+    BuildLauncher(Optional<Path> jars, Path scratch) throws IOException {
         this.scratch = Files.createDirectories(scratch);
         this.archive = scratch.resolve("classes.jsa");
+        if (jars.isEmpty() && Program.shippedJars().isPresent()) {
+            needsArchive = false;
+            java = new Program(MemberProcess.javaCommandOfThisBuild()).withOptions("-Djava.io.tmpdir=" + scratch);
+            return;
+        }
         List<String> classPath = new ArrayList<>();
         if (jars.isPresent()) {
             listFiles(jars.get(), ".jar").forEach(jar -> classPath.add(jar.toString()));
@@ -39,7 +44,8 @@ final class BuildLauncher {
         Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .filter(entry -> entry.endsWith(".jar") || (jars.isEmpty() && !entry.contains("chaos-tests")))
                 .forEach(classPath::add);
-        hasOnlyJars = classPath.stream().allMatch(entry -> entry.endsWith(".jar"));
+        // The JVM cannot archive the classes of a directory.
+        needsArchive = classPath.stream().allMatch(entry -> entry.endsWith(".jar"));
         // A distribution keeps its native libraries in lib/native.
         Path natives = jars.orElse(scratch).resolve("native");
         java = Program.jvmCommand(String.join(File.pathSeparator, classPath))
@@ -49,6 +55,9 @@ final class BuildLauncher {
     }
 
     Program commandForMainClass(String mainClass) {
+        if (!needsArchive) {
+            return java.withOptions(mainClass);
+        }
         return java.withOptions(
                 Files.exists(archive)
                         ? "-XX:SharedArchiveFile=" + archive
@@ -78,7 +87,7 @@ final class BuildLauncher {
 
     /** Archives the classes that processes have loaded so far, which makes later starts faster. */
     void createCdsArchive() throws IOException, InterruptedException {
-        if (!hasOnlyJars || Files.exists(archive)) {
+        if (!needsArchive || Files.exists(archive)) {
             return;
         }
         Set<String> classes = new LinkedHashSet<>();

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs short versions of {@code bin/chaos run --secure} for the targets {@code store} and {@code connected-store}. */
-@Tag("extended")
+@Tag("exhaustive")
 class StoreExperimentTest {
     /** Injects all three faults in one round, so that none depends on the seed or on the machine's speed. */
     private static final class PartitionKillAndPause implements Nemesis {

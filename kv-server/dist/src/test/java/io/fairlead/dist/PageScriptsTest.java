@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs the {@code sh} blocks of {@code docs/DIR/PAGE.md} within the script {@code manual/DIR/PAGE.sh} of the test
  * resources, which has the setup and the checks. {@code manual/functions.bash} describes the format.
  */
-@Tag("extended")
+@Tag("exhaustive")
 class PageScriptsTest {
     private static final Path SCRIPTS = Path.of("src/test/resources/manual");
     private static final String RUN = "# run: ";

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @KvCluster(members = 3, options = TestFlags.STABLE_LEADER)
 @Timeout(400)
-@Tag("extended")
+@Tag("exhaustive")
 class FrameworksTest {
     private static final Path CLIENTS = Path.of("target/clients").toAbsolutePath();
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the recovery of a member whose store files are corrupt. */
-@Tag("extended")
+@Tag("exhaustive")
 class CorruptStoreTest {
     private static final int KEYS = 500;
     private static final GetOption LOCAL_PREFIX_READ =

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the console and kvctl with three members and npm's oidc-provider. The steps are in {@code sso.js}. */
-@Tag("extended")
+@Tag("exhaustive")
 class SingleSignOnTest {
     private static final String SECRET = "a secret: with +, % and / in its text";
 

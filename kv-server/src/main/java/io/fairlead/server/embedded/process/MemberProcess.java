@@ -1,11 +1,16 @@
 package io.fairlead.server.embedded.process;
 
+import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +38,34 @@ public final class MemberProcess {
                 "-XX:-BytecodeVerificationRemote", // Verification slows startup considerably.
                 "-cp",
                 classPath);
+    }
+
+    /**
+     * Works like {@link #javaCommand}, with this JVM's class path. If {@code -Dshipped} names a distribution, its jars come
+     * first, and its class archive saves most of the startup time.
+     */
+    public static List<String> javaCommandOfThisBuild() {
+        String classPath = System.getProperty("java.class.path");
+        String shipped = System.getProperty("shipped");
+        if (shipped == null) {
+            return javaCommand(classPath);
+        }
+        Path lib = Path.of(shipped, "lib").toAbsolutePath();
+        List<String> files;
+        try (Stream<Path> listed = Files.list(lib)) {
+            files = listed.map(Path::toString).sorted().toList(); // The archive is valid only for this order.
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        List<String> command = new ArrayList<>(javaCommand(
+                Stream.concat(files.stream().filter(file -> file.endsWith(".jar")), Stream.of(classPath))
+                        .collect(Collectors.joining(File.pathSeparator))));
+        command.add("-Djava.library.path=" + lib.resolve("native") + File.pathSeparator
+                + lib.resolve("native/META-INF/native"));
+        files.stream()
+                .filter(file -> file.matches(".*/classes-[^/]*\\.jsa"))
+                .forEach(archive -> command.add("-XX:SharedArchiveFile=" + archive));
+        return command;
     }
 
     /** Starts a new process, and creates the log file's directory if necessary. */

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the web console in a real browser against real members. */
-@Tag("extended")
+@Tag("exhaustive")
 class ConsoleTest {
     private static final Path NODE_CLIENTS = Path.of("target/clients").toAbsolutePath();
     private static final Path SCRIPTS =

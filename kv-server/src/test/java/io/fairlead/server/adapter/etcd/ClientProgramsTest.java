@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests service registrations, locks and elections of non-Java etcd clients while the Raft leader and the client
  * processes are killed.
  */
-@Tag("extended")
+@Tag("exhaustive")
 class ClientProgramsTest {
     private static final int TTL_SECONDS = 6;
     private static final Path NODE_CLIENTS = Path.of("target/clients").toAbsolutePath();

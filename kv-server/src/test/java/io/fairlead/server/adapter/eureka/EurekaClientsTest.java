@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Tests that services using real Eureka and Consul clients, each in its own process, discover each other before and
  * after a leader failure.
  */
-@Tag("extended")
+@Tag("exhaustive")
 class EurekaClientsTest {
     private static final int TTL_SECONDS = 6;
 

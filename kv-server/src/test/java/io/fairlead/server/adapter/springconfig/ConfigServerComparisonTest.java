@@ -34,7 +34,7 @@ import org.yaml.snakeyaml.Yaml;
 /**
  * Loads the same files into Spring Cloud Config Server (through Git) and into a member, and compares their responses.
  */
-@Tag("extended")
+@Tag("exhaustive")
 @Timeout(300)
 class ConfigServerComparisonTest {
     private static final Path SERVER = Path.of("target/clients/configserver").toAbsolutePath();

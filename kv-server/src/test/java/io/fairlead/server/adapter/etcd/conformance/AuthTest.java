@@ -57,7 +57,6 @@ import io.fairlead.server.TestMember;
 import io.grpc.Status.Code;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests authentication and authorization. */
@@ -201,9 +200,9 @@ class AuthTest extends ConformanceTest {
     }
 
     @Test
-    @Tag("extended")
     void invalid_token_is_rejected() {
-        for (String token : new String[] {"x", "byJWtJwZRrDYJkKH.42", fetchAuthToken("ann", "ann") + "x"}) {
+        // etcd waits until it has applied the index after the dot.
+        for (String token : new String[] {"x", "byJWtJwZRrDYJkKH.1", fetchAuthToken("ann", "ann") + "x"}) {
             GrpcTestClient forger = etcd.grpcClient().withToken(token);
 
             assertFails(() -> putAsUser(forger, putRequest("a", "1")), Code.UNAUTHENTICATED, INVALID_TOKEN);
