@@ -198,6 +198,7 @@
                 <goals><goal>test</goal></goals>
                 <configuration>
                   <groups>alone</groups>
+                  <reportNameSuffix>alone</reportNameSuffix> <!-- a class can have tests in both executions -->
                   <excludedGroups>none()</excludedGroups>
                   <forkCount>1</forkCount>
                 </configuration>

@@ -43,6 +43,7 @@ import org.xml.sax.InputSource;
  * reachable member, and the others must expire.
  */
 @Tag("extended")
+@Tag("alone")
 class RegistryFaultsTest {
     private static final String REST = "/registry/v1/services/";
     private static final String APPS = "/eureka/apps/";
@@ -64,6 +65,7 @@ class RegistryFaultsTest {
     @BeforeAll
     static void startClusterAndFleet() throws IOException {
         cluster = new ProcessCluster(directory, 3);
+        cluster.useServerDefaults(); // The time until an expiry depends on the election timeout.
         cluster.startAll();
         fleet = new RegistryFleet(cluster, "orders", 30);
         awaitAllInstancesListed();
