@@ -89,6 +89,8 @@
             <relocation><pattern>com.fasterxml.jackson</pattern><shadedPattern>io.fairlead.lib.jackson</shadedPattern></relocation>
             <relocation><pattern>org.yaml.snakeyaml</pattern><shadedPattern>io.fairlead.lib.snakeyaml</shadedPattern></relocation>
             <relocation><pattern>io.prometheus</pattern><shadedPattern>io.fairlead.lib.prometheus</shadedPattern></relocation>
+            <!-- Scanners recognize libraries by these files. In their usual place, they would collide with the original jars. -->
+            <relocation><pattern>META-INF/maven/</pattern><shadedPattern>io/fairlead/lib/META-INF/maven/</shadedPattern></relocation>
           </relocations>
           <filters>
             <filter>
@@ -97,6 +99,7 @@
                 <exclude>module-info.class</exclude>
                 <exclude>META-INF/versions/**</exclude> <!-- stays where it is when its package moves -->
                 <exclude>**/*.proto</exclude>
+                <exclude>META-INF/maven/**/pom.xml</exclude>
                 <exclude>META-INF/native-image/**</exclude>
                 <exclude>META-INF/*.kotlin_module</exclude>
                 <exclude>META-INF/LICENSE*</exclude> <!-- the same name in many jars; THIRD-PARTY-NOTICES.txt has each text -->

@@ -84,6 +84,8 @@
             <!-- Netty finds its native library only if the package and the file get the same prefix, without "lib" in it. -->
             <relocation><pattern>io.netty</pattern><shadedPattern>io.fairlead.store.shaded.io.netty</shadedPattern></relocation>
             <relocation><pattern>META-INF/native/libnetty</pattern><shadedPattern>META-INF/native/libio_fairlead_store_shaded_netty</shadedPattern></relocation>
+            <!-- Scanners recognize libraries by these files. In their usual place, they would collide with the original jars. -->
+            <relocation><pattern>META-INF/maven/</pattern><shadedPattern>io/fairlead/store/shaded/META-INF/maven/</shadedPattern></relocation>
           </relocations>
           <filters>
             <filter>
@@ -94,7 +96,7 @@
                 <include>com/**</include>
                 <include>META-INF/native/*</include>
                 <include>META-INF/LICENSE</include>
-                <include>META-INF/maven/**</include> <!-- by which scanners recognize the libraries -->
+                <include>META-INF/maven/**/pom.properties</include>
                 <include>META-INF/sbom/*</include>
                 <include>META-INF/THIRD-PARTY-NOTICES.txt</include>
               </includes>

@@ -50,6 +50,7 @@ class ArtifactTest {
                             "META-INF/LICENSE",
                             "META-INF/MANIFEST.MF",
                             "META-INF/THIRD-PARTY-NOTICES.txt",
+                            "META-INF/sbom/fairlead-store.cdx.json",
                             "module-info.class"),
                     jar.stream()
                             .filter(entry -> !entry.isDirectory())
