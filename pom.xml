@@ -56,6 +56,7 @@
     <api.except/>
     <api.exposed/>
     <japicmp.skip>false</japicmp.skip>
+    <released.modules>.*</released.modules>                     <!-- a pattern for the artifacts that the release has -->
     <released.version>0.1.0-SNAPSHOT</released.version>
     <archives.phase>none</archives.phase>                       <!-- see the profile "packages" -->
     <sbom.phase>none</sbom.phase>
@@ -452,7 +453,7 @@
                 <phase>package</phase>
                 <goals><goal>cmp</goal></goals>
                 <configuration>
-                  <parameter><ignoreMissingOldVersion>true</ignoreMissingOldVersion></parameter> <!-- a newer module -->
+                  <parameter><includeModules><includeModule>${released.modules}</includeModule></includeModules></parameter>
                   <oldVersion><file><path>${released}/${project.artifactId}-${released.version}.jar</path></file></oldVersion>
                 </configuration>
               </execution>
