@@ -32,7 +32,6 @@
           <mergeUserSettings>true</mergeUserSettings>
           <goals><goal>test</goal></goals>
           <parallelThreads>2</parallelThreads>
-          <properties><argLine>${test.jvm}</argLine></properties>
           <streamLogsOnFailures>true</streamLogsOnFailures>
           <failIfNoProjects>true</failIfNoProjects>
         </configuration>
