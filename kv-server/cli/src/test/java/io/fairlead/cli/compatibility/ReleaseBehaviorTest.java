@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,8 +30,13 @@ class ReleaseBehaviorTest {
         assumeTrue(Files.exists(RELEASE), () -> RELEASE + " is missing: .ci/fixtures builds it from the history");
         Files.createDirectories(OUTPUT);
 
-        Recording release = record("release", releaseClassPath(data.resolve("classes")), data);
-        Recording current = record("current", CLASS_PATH, data);
+        Recording release;
+        Recording current;
+        try (RecorderProcess first = new RecorderProcess("release", releaseClassPath(data.resolve("classes")), data);
+                RecorderProcess second = new RecorderProcess("current", CLASS_PATH, data)) {
+            release = first.awaitRecording();
+            current = second.awaitRecording();
+        }
 
         List<String> problems = Comparison.problems(release, current, Script.lines("corrections.txt"));
         Files.write(OUTPUT.resolve("problems.txt"), problems);
@@ -61,35 +67,42 @@ class ReleaseBehaviorTest {
         return String.join(File.pathSeparator, entries);
     }
 
-    private static Recording record(String build, String classPath, Path data) throws Exception {
-        Path output = OUTPUT.resolve(build + ".json");
-        Path log = OUTPUT.resolve(build + ".log");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-Duser.timezone=UTC",
-                "-Djava.io.tmpdir=" + data,
-                "-cp",
-                classPath,
-                Recorder.class.getName(),
-                output.toString(),
-                data.resolve(build).toString()));
-        try (Stream<Path> scripts = Files.list(Script.DIRECTORY.resolve("scripts"))) {
-            scripts.sorted().forEach(script -> command.add(script.toFile().getName()));
+    /** A JVM that runs all scripts against one build. */
+    private static final class RecorderProcess implements AutoCloseable {
+        private final Path output;
+        private final Path log;
+        private final Process process;
+
+        RecorderProcess(String build, String classPath, Path data) throws IOException {
+            output = OUTPUT.resolve(build + ".json");
+            log = OUTPUT.resolve(build + ".log");
+            List<String> command = new ArrayList<>(MemberProcess.javaCommand(classPath));
+            command.addAll(List.of(
+                    "-Xmx512m",
+                    "-Duser.timezone=UTC",
+                    "-Djava.io.tmpdir=" + data,
+                    Recorder.class.getName(),
+                    output.toString(),
+                    data.resolve(build).toString()));
+            try (Stream<Path> scripts = Files.list(Script.DIRECTORY.resolve("scripts"))) {
+                scripts.sorted().forEach(script -> command.add(script.toFile().getName()));
+            }
+            process = new ProcessBuilder(command)
+                    .redirectErrorStream(true)
+                    .redirectOutput(log.toFile())
+                    .start();
         }
-        Process recorder = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        try {
-            assertThat(recorder.waitFor())
+
+        Recording awaitRecording() throws IOException, InterruptedException {
+            assertThat(process.waitFor())
                     .as("the exit code of the recorder; see %s", log)
                     .isZero();
-        } finally {
-            recorder.destroyForcibly();
+            return Result.JSON.readValue(output.toFile(), Recording.class);
         }
-        return Result.JSON.readValue(output.toFile(), Recording.class);
+
+        @Override
+        public void close() {
+            process.destroyForcibly().onExit().join();
+        }
     }
 }
