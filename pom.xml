@@ -101,7 +101,8 @@
     <protobuf.version>4.36.2</protobuf.version>                 <!-- the same for protoc -->
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <vertx.version>5.0.7</vertx.version>
+    <vertx.version>5.0.12</vertx.version>
+    <vertx.tests.version>5.0.7</vertx.tests.version>            <!-- tests only: the clients of etcd and Consul -->
   </properties>
 
   <dependencyManagement>
@@ -141,10 +142,10 @@
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit-junit5</artifactId><version>${archunit.version}</version></dependency>
       <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${rocksdb.version}</version></dependency>
       <dependency><groupId>io.vertx</groupId><artifactId>vertx-core</artifactId><version>${vertx.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-common</artifactId><version>${vertx.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId><version>${vertx.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId><version>${vertx.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-consul-client</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-common</artifactId><version>${vertx.tests.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId><version>${vertx.tests.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc</artifactId><version>${vertx.tests.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-consul-client</artifactId><version>${vertx.tests.version}</version></dependency>
       <dependency>
         <groupId>com.ecwid.consul</groupId><artifactId>consul-api</artifactId><version>1.4.5</version> <!-- what Spring Cloud Consul 4 has -->
         <exclusions><exclusion><groupId>commons-logging</groupId><artifactId>commons-logging</artifactId></exclusion></exclusions>
@@ -166,7 +167,7 @@
       </dependency>
       <dependency><groupId>org.apache.curator</groupId><artifactId>curator-test</artifactId><version>5.9.0</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>jcl-over-slf4j</artifactId><version>${slf4j.version}</version></dependency>
-      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.version}</version></dependency>
+      <dependency><groupId>io.vertx</groupId><artifactId>vertx-web</artifactId><version>${vertx.tests.version}</version></dependency>
       <dependency><groupId>io.micrometer</groupId><artifactId>micrometer-core</artifactId><version>${micrometer.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-core</artifactId><version>${prometheus.version}</version></dependency>
       <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>${prometheus.version}</version></dependency>

@@ -31,7 +31,7 @@
     <dependency><groupId>org.pcollections</groupId><artifactId>pcollections</artifactId><optional>true</optional></dependency>
     <!-- Released builds run on this module's class path, and need these two. -->
     <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-client</artifactId><scope>runtime</scope><optional>true</optional></dependency>
-    <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-server</artifactId><version>${vertx.version}</version><scope>runtime</scope><optional>true</optional></dependency>
+    <dependency><groupId>io.vertx</groupId><artifactId>vertx-grpc-server</artifactId><version>${vertx.tests.version}</version><scope>runtime</scope><optional>true</optional></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.etcd</groupId><artifactId>jetcd-core</artifactId><optional>true</optional></dependency>
     <dependency><groupId>org.apache.zookeeper</groupId><artifactId>zookeeper</artifactId><optional>true</optional></dependency>

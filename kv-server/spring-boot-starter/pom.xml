@@ -17,7 +17,7 @@
     <api>io.fairlead.spring</api>
     <boot3.version>3.5.16</boot3.version>
     <boot4.version>4.1.3</boot4.version>
-    <spring.version>6.2.11</spring.version>
+    <spring.version>6.2.19</spring.version>
   </properties>
 
   <dependencies>
