@@ -85,10 +85,14 @@ public final class DocumentationShell {
      */
     private void writeLauncher(Path program, String main) throws IOException {
         boolean isServer = main.equals(Main.class.getName());
+        String shipped = System.getProperty("shipped");
+        // The distribution's kvctl has its own class archive, and the pages start it very often.
+        String command = shipped != null && program.endsWith("kvctl")
+                ? "'" + shipped + "/bin/kvctl'"
+                : "'" + String.join("' '", MemberProcess.javaCommandOfThisBuild()) + "' " + main;
         String text = "#!/bin/sh\n"
                 + (isServer ? "echo $$ >> '" + directory + "/members.pid'\n" : "")
-                + "exec '" + String.join("' '", MemberProcess.javaCommandOfThisBuild())
-                + "' " + main + " \"$@\"" + (isServer ? " >> '" + directory + "/members.log' 2>&1" : "") + "\n";
+                + "exec " + command + " \"$@\"" + (isServer ? " >> '" + directory + "/members.log' 2>&1" : "") + "\n";
         assertThat(Files.writeString(program, text).toFile().setExecutable(true))
                 .isTrue();
     }

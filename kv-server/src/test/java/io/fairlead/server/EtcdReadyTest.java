@@ -3,10 +3,13 @@ package io.fairlead.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,23 +34,19 @@ class EtcdReadyTest {
 
     private ProcessBuilder member(int member, Class<?> program) {
         String clients = "http://127.0.0.1:" + FreePort.next();
-        return new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dlogback.configurationFile="
-                                + Path.of("dist/src/dist/conf/logback-example.xml")
-                                        .toAbsolutePath(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        program.getName(),
-                        "--name=m" + member,
-                        "--data-dir=" + directory.resolve("m" + member),
-                        "--listen-client-urls=" + clients,
-                        "--advertise-client-urls=" + clients,
-                        "--listen-peer-urls=" + peers[member],
-                        "--initial-advertise-peer-urls=" + peers[member],
-                        "--initial-cluster=m0=" + peers[0] + ",m1=" + peers[1])
+        List<String> command = new ArrayList<>(MemberProcess.javaCommandOfThisBuild());
+        command.addAll(List.of(
+                "-Dlogback.configurationFile="
+                        + Path.of("dist/src/dist/conf/logback-example.xml").toAbsolutePath(),
+                program.getName(),
+                "--name=m" + member,
+                "--data-dir=" + directory.resolve("m" + member),
+                "--listen-client-urls=" + clients,
+                "--advertise-client-urls=" + clients,
+                "--listen-peer-urls=" + peers[member],
+                "--initial-advertise-peer-urls=" + peers[member],
+                "--initial-cluster=m0=" + peers[0] + ",m1=" + peers[1]));
+        return new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(logFile(member).toFile());
     }

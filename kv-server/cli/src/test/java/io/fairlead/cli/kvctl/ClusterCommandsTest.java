@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fairlead.server.embedded.process.FreePort;
+import io.fairlead.server.embedded.process.MemberProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -165,7 +166,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    @Tag("extended")
+    @Tag("exhaustive")
     void lost_disks_never_lead_to_an_empty_or_open_cluster() throws Exception {
         String[] hosts = {"127.0.0.1", "127.0.0.2", "127.0.0.3"};
         init(String.join(" ", hosts), FreePort.next(), FreePort.next());
@@ -256,17 +257,12 @@ class ClusterCommandsTest {
 
     private void launch(String... hosts) throws IOException {
         for (String host : hosts) {
-            start(
-                    host,
-                    System.getProperty("java.home") + "/bin/java",
-                    "-Xmx256m",
-                    "-XX:TieredStopAtLevel=1",
-                    "-XX:+UseSerialGC",
+            List<String> command = new ArrayList<>(MemberProcess.javaCommandOfThisBuild());
+            command.addAll(List.of(
                     "-Djava.io.tmpdir=" + directory,
-                    "-cp",
-                    System.getProperty("java.class.path"),
                     "io.fairlead.server.Main",
-                    "--config-file=" + root().resolve("hosts/" + host + "/local.yaml"));
+                    "--config-file=" + root().resolve("hosts/" + host + "/local.yaml")));
+            start(host, command.toArray(String[]::new));
         }
     }
 
