@@ -53,6 +53,7 @@
     <surefire.timeout>1800</surefire.timeout>
     <test.quiet>true</test.quiet>                               <!-- test output goes to target/surefire-reports -->
     <excludedGroups>extended,exhaustive</excludedGroups>        <!-- the profiles of these names run them -->
+    <alone.phase>none</alone.phase>                             <!-- when kv-server runs the tests with the tag "alone" -->
     <api.except/>
     <api.exposed/>
     <japicmp.skip>false</japicmp.skip>
@@ -507,7 +508,10 @@
       <properties>
         <groups>extended</groups>
         <excludedGroups>exhaustive,alone</excludedGroups>
-        <forkCount>2</forkCount>
+        <alone.phase>test</alone.phase>
+        <!-- These tests wait for timeouts about half of the time. -->
+        <forkCount>3</forkCount>
+        <forkCount.large>4</forkCount.large>
         <test.heap>3g</test.heap>
         <test.timeout>12m</test.timeout>
         <surefire.timeout>3600</surefire.timeout>
@@ -519,6 +523,7 @@
       <properties>
         <groups>exhaustive</groups>
         <excludedGroups>alone</excludedGroups>
+        <alone.phase>test</alone.phase>
         <forkCount>2</forkCount>
         <test.heap>3g</test.heap>
         <test.timeout>12m</test.timeout>
@@ -551,6 +556,7 @@
       <properties>
         <groups/>
         <excludedGroups/>
+        <alone.phase>none</alone.phase>
         <test.heap>3g</test.heap>
         <test.quiet>false</test.quiet>
         <test.timeout>12m</test.timeout>

@@ -93,6 +93,14 @@
 
   <profiles>
     <profile>
+      <!-- The simulations run long enough for the optimizing compiler, which saves a third of their CPU time. -->
+      <id>extended</id>
+      <properties>
+        <test.jvm>-XX:+UseSerialGC -XX:MetaspaceSize=256m -XX:FreqInlineSize=80 -XX:MaxInlineLevel=5 -XX:InlineSmallCode=700</test.jvm>
+        <forkCount>2</forkCount>
+      </properties>
+    </profile>
+    <profile>
       <!-- Looks for broken input; see docs/testing/overview.md. -->
       <id>fuzz</id>
       <properties>

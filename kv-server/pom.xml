@@ -104,6 +104,23 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- A test that asserts response times, or uses the default election timeout, must not share the processors with other tests. -->
+            <id>alone</id>
+            <phase>${alone.phase}</phase>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <groups>alone &amp; ${groups}</groups>
+              <reportNameSuffix>alone</reportNameSuffix> <!-- a class can have tests in both executions -->
+              <excludedGroups>none()</excludedGroups>
+              <forkCount>1</forkCount>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <!-- What javadoc would leave out by itself if there were a module-info. -->
         <artifactId>maven-javadoc-plugin</artifactId>
         <configuration>
@@ -184,29 +201,6 @@
         <excludedGroups/>
         <test>io/fairlead/server/adapter/etcd/conformance/*Test,!InstalledEtcdTest</test>
       </properties>
-    </profile>
-    <profile>
-      <!-- A test that asserts response times, or uses the default election timeout, must not share the processors with other tests. -->
-      <id>extended</id>
-      <build>
-        <plugins>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>alone</id>
-                <goals><goal>test</goal></goals>
-                <configuration>
-                  <groups>alone</groups>
-                  <reportNameSuffix>alone</reportNameSuffix> <!-- a class can have tests in both executions -->
-                  <excludedGroups>none()</excludedGroups>
-                  <forkCount>1</forkCount>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>

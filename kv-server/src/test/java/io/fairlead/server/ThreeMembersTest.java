@@ -72,6 +72,7 @@ class ThreeMembersTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void nothing_acknowledged_is_lost_when_one_member_after_the_other_is_killed_under_load() throws Exception {
         try (ProcessCluster cluster = new ProcessCluster(directory, 3)) {
             cluster.startAll();

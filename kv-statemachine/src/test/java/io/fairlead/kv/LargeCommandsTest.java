@@ -65,6 +65,7 @@ class LargeCommandsTest {
     }
 
     @Test
+    @Tag("exhaustive")
     void commands_on_more_data_than_the_heap_do_not_run_out_of_memory() throws IOException, InterruptedException {
         Process child = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

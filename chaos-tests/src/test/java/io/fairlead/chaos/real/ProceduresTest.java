@@ -19,7 +19,6 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -30,8 +29,9 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code START,RESTORE,LOSE_DISK}), {@code length} (the number of steps), {@code build} (a directory with other jars),
  * {@code timeout} (seconds per wait) and {@code host} (a local address for the health-checked service).
  */
-@Tag("extended")
+@Tag("exhaustive")
 class ProceduresTest {
+    private static final long DEFAULT_SEED = 9;
     private static final String LOOPBACK = "127.0.0.1";
     private static final String HOST = System.getProperty("procedures.host", LOOPBACK);
 
@@ -39,37 +39,29 @@ class ProceduresTest {
 
     @Test
     void fixed_sequences_include_every_step() {
-        assertThat(Stream.concat(
-                        Step.MAIN_SEQUENCE.stream(),
-                        Step.OTHER_SEQUENCES.stream().flatMap(List::stream)))
-                .contains(Step.values());
+        assertThat(Step.FIXED_SEQUENCES.stream().flatMap(List::stream)).contains(Step.values());
     }
 
     @TestFactory
     Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_each_step(@TempDir Path scratch) {
-        return Stream.of(System.getProperty("procedures.seeds", "9").split(",", -1))
+        String seeds = System.getProperty("procedures.seeds");
+        String names = System.getProperty("procedures.steps");
+        if (seeds == null && names == null) {
+            return Step.FIXED_SEQUENCES.stream().map(steps -> test(steps, DEFAULT_SEED, scratch));
+        }
+        return Stream.of((seeds == null ? String.valueOf(DEFAULT_SEED) : seeds).split(",", -1))
                 .map(range -> range.split("-", -1))
                 .flatMapToLong(
                         ends -> LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1])))
-                .mapToObj(seed ->
-                        DynamicTest.dynamicTest("seed " + seed, () -> runSteps(selectedSteps(seed), seed, scratch)));
+                .mapToObj(seed -> test(names == null ? Step.sequenceForSeed(seed) : parseSteps(names), seed, scratch));
     }
 
-    @TestFactory
-    @Tag("exhaustive")
-    @DisabledIfSystemProperty(named = "procedures.seeds", matches = ".*")
-    @DisabledIfSystemProperty(named = "procedures.steps", matches = ".*")
-    Stream<DynamicTest> members_agree_and_keep_data_and_credentials_after_all_other_steps(@TempDir Path scratch) {
-        return Step.OTHER_SEQUENCES.stream()
-                .map(steps -> DynamicTest.dynamicTest(steps.toString(), () -> runSteps(steps, 9, scratch)));
+    private static List<Step> parseSteps(String names) {
+        return Stream.of(names.split(",", -1)).map(Step::valueOf).toList();
     }
 
-    private static List<Step> selectedSteps(long seed) {
-        String names = System.getProperty("procedures.steps");
-        if (names != null) {
-            return Stream.of(names.split(",", -1)).map(Step::valueOf).toList();
-        }
-        return System.getProperty("procedures.seeds") == null ? Step.MAIN_SEQUENCE : Step.sequenceForSeed(seed);
+    private DynamicTest test(List<Step> steps, long seed, Path scratch) {
+        return DynamicTest.dynamicTest("seed " + seed + ": " + steps, () -> runSteps(steps, seed, scratch));
     }
 
     private BuildLauncher launcherOf(Release release, Path scratch) throws Exception {

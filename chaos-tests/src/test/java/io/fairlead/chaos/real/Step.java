@@ -33,11 +33,9 @@ enum Step {
     FORCE_WITH_TOOL,
     FORCE_WITH_FLAG;
 
-    /** What CI runs for every commit. */
-    static final List<Step> MAIN_SEQUENCE = List.of(START_LAST_RELEASE, BACKUP, UPGRADE, REPLACE, RESTORE_OLDEST);
-
-    /** With {@link #MAIN_SEQUENCE}, these have every step. */
-    static final List<List<Step>> OTHER_SEQUENCES = List.of(
+    /** Together, these have every step. */
+    static final List<List<Step>> FIXED_SEQUENCES = List.of(
+            List.of(START_LAST_RELEASE, BACKUP, UPGRADE, REPLACE, RESTORE_OLDEST),
             List.of(START, BACKUP_OF_WIPED_MEMBER, STALLED_BACKUP, RESTORE, RESTORE_REVISION),
             List.of(START_LEVEL_3, UPGRADE, ADD, REMOVE, LOSE_DISK, FORCE_WITH_TOOL),
             List.of(START_LEVEL_2, UPGRADE_DIVERGED, RESTORE_EACH),

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a member whose store has diverged from its peers, as after a memory or disk fault. */
-@Tag("extended")
+@Tag("exhaustive")
 class DivergedStoreTest {
     private static final GetOption LOCAL_READ =
             GetOption.builder().withSerializable(true).build();

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that no request crashes a member with a 256 MB heap, or stops it from serving other clients. */
-@Tag("extended")
+@Tag("exhaustive")
 @Tag("alone")
 class HostileRequestsTest {
     /**

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that members keep their identity and data when their addresses change. */
-@Tag("extended")
+@Tag("exhaustive")
 class MovedMembersTest {
     @TempDir
     Path directory;

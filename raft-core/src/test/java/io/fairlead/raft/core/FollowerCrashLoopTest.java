@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a follower in a crash loop, which forwards proposals with a new process run ID after each restart. */
-@Tag("extended")
+@Tag("exhaustive")
 class FollowerCrashLoopTest {
     @Test
     void forwarded_proposals_are_still_accepted_after_thousands_of_follower_restarts() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs nodes whose logs are larger than their heap, with the default limits. */
-@Tag("extended")
+@Tag("exhaustive")
 class SmallHeapTest {
     @ParameterizedTest(name = "{1} groups with {2} commands of {3} bytes in {0} MiB")
     @CsvSource({"128,6,300,100000", "128,6,4,7500000", "256,1000,6,50000"})

@@ -30,7 +30,7 @@ import org.springframework.scheduling.annotation.Scheduled;
  * Every instance triggers the job several times per period, so only the lock limits it. A lock that is left over by a
  * failover or a shutdown would stop the job for an hour.
  */
-@Tag("extended")
+@Tag("exhaustive")
 class ScalingTest {
     private static final long PERIOD_MILLIS = 250;
 
