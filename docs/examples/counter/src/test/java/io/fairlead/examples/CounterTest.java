@@ -13,8 +13,8 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,25 +30,27 @@ class CounterTest {
     @TempDir
     Path directory;
 
-    private final List<String> addresses = new ArrayList<>();
+    private final List<String> addresses = freeAddresses(3);
     private final Member[] members = new Member[4];
 
     /** A process of the program, and both ends of the talk with it. */
     private record Member(Process process, PrintStream in, BufferedReader out) {}
 
-    @BeforeEach
-    void findPorts() throws IOException {
-        try (ServerSocket a = reserve();
-                ServerSocket b = reserve();
-                ServerSocket c = reserve()) {
-            for (ServerSocket socket : List.of(a, b, c)) {
-                addresses.add("127.0.0.1:" + socket.getLocalPort());
-            }
-        }
+    /** The ports are below the ephemeral range, so that no other connection takes that of a stopped member. */
+    private static List<String> freeAddresses(int count) {
+        return IntStream.range(10_000, 11_000)
+                .filter(CounterTest::isFree)
+                .limit(count)
+                .mapToObj(port -> "127.0.0.1:" + port)
+                .toList();
     }
 
-    private static ServerSocket reserve() throws IOException {
-        return new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
+        }
     }
 
     @AfterEach

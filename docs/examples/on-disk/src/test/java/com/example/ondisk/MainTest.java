@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -39,12 +40,13 @@ class MainTest {
 
     @Test
     void new_member_installs_a_checkpoint_once_and_no_copy_stays() throws Exception {
-        String first = freeAddress();
+        List<String> addresses = freeAddresses(2);
+        String first = addresses.get(0);
         start(1, first);
         assertEquals("true", type(1, "put before 1"));
         assertEquals("filled", type(1, "fill " + Integer.getInteger("mebibytes", 200)));
 
-        String second = freeAddress();
+        String second = addresses.get(1);
         start(2, second, first);
         assertEquals("true", type(2, "put after 2"));
         assertTrue(snapshotBytes(2) > 0, "the metadata of a received snapshot stays");
@@ -95,9 +97,20 @@ class MainTest {
         }
     }
 
-    private static String freeAddress() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
+    /** The ports are below the ephemeral range, so that no other connection takes that of a stopped member. */
+    private static List<String> freeAddresses(int count) {
+        return IntStream.range(12_000, 13_000)
+                .filter(MainTest::isFree)
+                .limit(count)
+                .mapToObj(port -> "127.0.0.1:" + port)
+                .toList();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
         }
     }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class MainTest {
 
     @Test
     void map_watch_counter_lock_and_singleton_survive_a_kill() throws Exception {
-        addresses = freeAddresses();
+        addresses = freeAddresses(3);
         List<Member> members = List.of(new Member(0), new Member(1), new Member(2));
         int scheduler = addresses.indexOf(members.get(0).take("watch: scheduler = "));
         Member killed = members.get(scheduler);
@@ -120,14 +121,20 @@ class MainTest {
                 .collect(Collectors.joining(File.pathSeparator));
     }
 
-    private static List<String> freeAddresses() throws IOException {
-        InetAddress loopback = InetAddress.getByName("127.0.0.1");
-        try (ServerSocket a = new ServerSocket(0, 1, loopback);
-                ServerSocket b = new ServerSocket(0, 1, loopback);
-                ServerSocket c = new ServerSocket(0, 1, loopback)) {
-            return Stream.of(a, b, c)
-                    .map(socket -> "127.0.0.1:" + socket.getLocalPort())
-                    .toList();
+    /** The ports are below the ephemeral range, so that no other connection takes that of a stopped member. */
+    private static List<String> freeAddresses(int count) {
+        return IntStream.range(13_000, 14_000)
+                .filter(MainTest::isFree)
+                .limit(count)
+                .mapToObj(port -> "127.0.0.1:" + port)
+                .toList();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
         }
     }
 

@@ -15,9 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,20 +33,25 @@ class TutorialTest {
     @TempDir
     Path directory;
 
-    private final List<String> addresses = new ArrayList<>();
+    private final List<String> addresses = freeAddresses(4);
     private final Map<Integer, Member> members = new ConcurrentHashMap<>();
 
     private record Member(Process process, PrintStream in, BufferedReader out) {}
 
-    @BeforeEach
-    void find_free_ports() throws IOException {
-        List<ServerSocket> sockets = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        for (ServerSocket socket : sockets) {
-            addresses.add("127.0.0.1:" + socket.getLocalPort());
-            socket.close();
+    /** The ports are below the ephemeral range, so that no other connection takes that of a stopped member. */
+    private static List<String> freeAddresses(int count) {
+        return IntStream.range(11_000, 12_000)
+                .filter(TutorialTest::isFree)
+                .limit(count)
+                .mapToObj(port -> "127.0.0.1:" + port)
+                .toList();
+    }
+
+    private static boolean isFree(int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return socket.isBound();
+        } catch (IOException taken) {
+            return false;
         }
     }
 

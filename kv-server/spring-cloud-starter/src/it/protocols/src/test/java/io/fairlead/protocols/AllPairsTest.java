@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.fairlead.server.embedded.EmbeddedKv;
 import io.fairlead.server.embedded.KvCluster;
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -212,18 +212,11 @@ class AllPairsTest {
                 "--spring.cloud.loadbalancer.configurations=" + balancer,
                 "--member.port=" + kv.endpoints().get(0).getPort(),
                 "--member.zookeeper=" + kv.members().get(0).zooKeeper(),
-                "--own.port=" + freePort(),
+                "--own.port=" + FreePort.next(), // The Eureka and ZooKeeper clients must know a TLS port in advance.
                 "--own.keys=" + keys.toUri(),
                 "--own.token=" + token,
                 "--own.zone=" + zone,
                 "--own.weight=" + weight);
-    }
-
-    /** The Eureka and ZooKeeper clients must know a TLS port before the server starts. */
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private static Path createCertificate(Path keys) throws Exception {

@@ -3,9 +3,8 @@ package io.fairlead.shop;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.fairlead.server.embedded.process.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,14 +18,11 @@ final class Nginx {
     private static final String PROGRAM = "/usr/sbin/nginx";
 
     private final Path directory;
-    private final int port;
+    private final int port = FreePort.next();
     private Process process;
 
     Nginx(Path directory) throws IOException, InterruptedException {
         this.directory = directory;
-        try (ServerSocket free = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
         Process openssl = run(
                 "openssl",
                 "req",
