@@ -237,7 +237,7 @@ public final class Cluster implements AutoCloseable {
             postUntilApplied("/v3/auth/user/add", "{\"name\":\"root\",\"password\":\"root\"}");
             postUntilApplied("/v3/auth/role/add", "{\"name\":\"root\"}");
             postUntilApplied("/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
-            postToAnyMember("/v3/auth/enable", "{}");
+            postUntilApplied("/v3/auth/enable", "{}", "user name is empty");
             authenticateAs(ROOT);
             awaitServing();
         }
@@ -298,13 +298,18 @@ public final class Cluster implements AutoCloseable {
 
     /** Creates a user, role, grant or token. On a busy machine, an attempt can time out and still take effect. */
     void postUntilApplied(String path, String body) throws IOException, InterruptedException {
+        postUntilApplied(path, body, "already exists");
+    }
+
+    private void postUntilApplied(String path, String body, String errorIfApplied)
+            throws IOException, InterruptedException {
         long deadline = System.nanoTime() + SET_UP_TIMEOUT.toNanos();
         while (true) {
             try {
                 postToAnyMember(path, body);
                 return;
             } catch (IOException e) {
-                if (String.valueOf(e.getMessage()).contains("already exists")) {
+                if (String.valueOf(e.getMessage()).contains(errorIfApplied)) {
                     return;
                 }
                 if (System.nanoTime() - deadline > 0) {

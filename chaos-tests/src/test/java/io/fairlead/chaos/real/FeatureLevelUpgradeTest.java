@@ -66,7 +66,7 @@ class FeatureLevelUpgradeTest {
             sendExpectingSuccess(members.get(0), "PUT", KEPT + "/status?value=OUT_OF_SERVICE", "");
             sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/register", CONSUL_SERVICE);
             long grantedNanos = System.nanoTime();
-            var unused = members.get(0).gateway().post("/v3/lease/grant", "{\"ID\":7,\"TTL\":3600}");
+            sendExpectingSuccess(members.get(0), "POST", "/v3/lease/grant", "{'ID':7,'TTL':3600}");
 
             UpgradeLoad load = new UpgradeLoad(members, zooKeeper);
             try {
@@ -97,7 +97,8 @@ class FeatureLevelUpgradeTest {
             sendExpectingSuccess(members.get(0), "PUT", AGENT + "service/deregister/web-1", "");
             assertThat(sendExpectingSuccess(members.get(1), "GET", "/v1/catalog/services", ""))
                     .doesNotContain("web");
-            JsonNode lease = members.get(0).gateway().post("/v3/lease/timetolive", "{\"ID\":7}");
+            JsonNode lease =
+                    JSON.readTree(sendExpectingSuccess(members.get(0), "POST", "/v3/lease/timetolive", "{'ID':7}"));
             long elapsedSeconds =
                     Duration.ofNanos(System.nanoTime() - grantedNanos).toSeconds();
             assertThat(lease.path("TTL").asLong()).isBetween(3600 - elapsedSeconds - 2, 3600L);
@@ -166,8 +167,7 @@ class FeatureLevelUpgradeTest {
     private static List<String> fetchStoreHashes(List<Member> members) throws IOException, InterruptedException {
         List<String> hashes = new ArrayList<>();
         for (Member member : members) {
-            hashes.add(member.gateway()
-                    .post("/v3/maintenance/hash", "{}")
+            hashes.add(JSON.readTree(sendExpectingSuccess(member, "POST", "/v3/maintenance/hash", "{}"))
                     .get("hash")
                     .asText());
         }
