@@ -20,7 +20,7 @@ copy_sources() { # DIRECTORY
 # Makes later builds use $repository, which shares the user's downloads, but has none of Fairlead's artifacts.
 use_repository_without_fairlead() {
   local shared=$HOME/.m2/repository group link
-  repository=$cache/repository-$(cksum <<<"$PWD" | cut -d ' ' -f 1)
+  repository=$cache/repository-$(cksum <<<"$PWD ${stage:-}" | cut -d ' ' -f 1)
   mkdir -p "$repository/io" "$shared/.locks"
   find "$repository" -maxdepth 2 -type l -delete
   for group in "$shared"/{*,io/*,.locks}; do
