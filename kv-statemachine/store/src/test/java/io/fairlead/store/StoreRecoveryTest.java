@@ -16,6 +16,7 @@ import io.fairlead.kv.KvStore;
 import io.fairlead.kv.maintenance.DurableFiles;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.store.StoreException.Reason;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,12 +38,18 @@ class StoreRecoveryTest {
     @TempDir
     Path root;
 
-    private static List<Path> files(Path directory, String pattern) throws IOException {
-        try (Stream<Path> files = Files.walk(directory.resolve("data/kv"))) {
-            return files.filter(file -> file.getFileName().toString().matches(pattern))
-                    .sorted()
-                    .toList();
-        }
+    private static List<Path> files(Path directory, String pattern) {
+        return filesBelow(directory.resolve("data/kv").toFile())
+                .filter(file -> file.getName().matches(pattern))
+                .map(File::toPath)
+                .sorted()
+                .toList();
+    }
+
+    /** A running RocksDB deletes obsolete files at any time, which makes {@link Files#walk} fail. */
+    private static Stream<File> filesBelow(File file) {
+        File[] children = file.listFiles();
+        return children == null ? Stream.of(file) : Stream.of(children).flatMap(StoreRecoveryTest::filesBelow);
     }
 
     private static void corrupt(Path file) throws IOException {
@@ -92,7 +99,7 @@ class StoreRecoveryTest {
             await(() -> local.flushedIndex() >= applied);
             put(store, "b");
             for (Path table : files(cluster.directory(0), ".*sst")) {
-                if (Files.size(table) > value.length) {
+                if (table.toFile().length() > value.length) {
                     corrupt(table);
                 }
             }
