@@ -195,12 +195,15 @@ final class TestCluster implements AutoCloseable {
         requireNonNull(running.remove(id)).node().close();
     }
 
-    /** Returns the ID of a running member that is not the leader. */
+    /** Returns the ID of a running follower, after it has received its leader's first message. */
     long anyFollowerId() {
-        return running.keySet().stream()
+        long follower = running.keySet().stream()
                 .filter(id -> group(id).status().role() != Role.LEADER)
+                .filter(id -> !group(id).isStopped())
                 .findFirst()
                 .orElseThrow();
+        await(() -> group(follower).status().leader() != 0);
+        return follower;
     }
 
     /** Polls until the condition is true. Fails after 60 s, or when the thread is interrupted. */
