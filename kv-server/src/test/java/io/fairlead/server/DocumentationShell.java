@@ -66,7 +66,7 @@ public final class DocumentationShell {
         builder.environment().merge("PATH", bin.toString(), (path, binPath) -> binPath + ":" + path);
         Process process = builder.start();
         try {
-            boolean hasEnded = process.waitFor(8, TimeUnit.MINUTES);
+            boolean hasEnded = awaitEnd(process, output);
             String printed =
                     // Read the output first, so that it has no messages about killed members.
                     Files.readString(output, StandardCharsets.UTF_8);
@@ -78,6 +78,18 @@ public final class DocumentationShell {
             process.destroy();
             killMembers();
         }
+    }
+
+    /** Waits as long as the script prints something, because its total time depends on the tests that run beside it. */
+    private static boolean awaitEnd(Process process, Path output) throws IOException, InterruptedException {
+        long printedBytes = 0;
+        while (!process.waitFor(5, TimeUnit.MINUTES)) {
+            if (Files.size(output) == printedBytes) {
+                return false;
+            }
+            printedBytes = Files.size(output);
+        }
+        return true;
     }
 
     /**

@@ -17,9 +17,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -60,6 +62,7 @@ class PageScriptsTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("pages")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void commands_of_a_page_print_the_expected_output(String page, @TempDir Path directory) throws Exception {
         List<String> lines = Files.readAllLines(scriptOf(page));
         for (String programs : directives(lines, "needs")) {
