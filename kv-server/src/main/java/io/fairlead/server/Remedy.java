@@ -1,6 +1,7 @@
 package io.fairlead.server;
 
 import io.fairlead.raft.GroupStoppedException;
+import io.fairlead.raft.core.HistoryConflict;
 import io.fairlead.server.common.Internal;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -45,6 +46,10 @@ public final class Remedy {
     public static String of(Throwable failure, Path data) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict()) {
+                if (String.valueOf(stopped.getMessage()).contains(HistoryConflict.COPY)) {
+                    return "To use the copy as a separate cluster, run force-new-cluster on it. If the member has moved here,"
+                            + " stop its other process, delete " + data.resolve("raft/1/conflict") + ", and start again";
+                }
                 return "To rejoin the other members, move the whole directory " + data + " aside, and start this server"
                         + " with all current members in --initial-cluster and with --initial-cluster-state existing."
                         + " To keep this member's data instead, stop the others and run force-new-cluster on it";

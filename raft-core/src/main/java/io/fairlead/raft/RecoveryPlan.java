@@ -44,7 +44,8 @@ public record RecoveryPlan(Survivor base, List<Survivor> others, Set<Long> lost,
         checkAllVotersAccountedFor(problems);
         if (!base.groups().isEmpty() && base.groups().stream().allMatch(this::survivorsHaveQuorum)) {
             problems.add("the surviving members (" + formatHex(survivorIds()) + ") are a majority in every group:"
-                    + " start them instead, and no data is lost");
+                    + " start them instead, and no data is lost. After a history conflict, their logs cannot be"
+                    + " compared: declare the other members lost");
         }
         return problems;
     }

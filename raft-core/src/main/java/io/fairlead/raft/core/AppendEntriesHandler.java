@@ -13,8 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Handles AppendEntries and heartbeats on a follower (figure 2). {@link InstallSnapshotHandler} handles snapshots. */
 final class AppendEntriesHandler {
-    /** The number of election timeouts after which a deposed leader has certainly stepped down. */
-    private static final int DEPOSED_LEADER_TIMEOUTS = 6;
 
     private final RaftServer server;
     private final ReplicatedLog log;
@@ -40,11 +38,6 @@ final class AppendEntriesHandler {
     private long expectedIndex;
 
     private long expectedTerm;
-
-    /** The send time of the first message with which the leader of {@link #contradictingTerm} contradicted this log. */
-    private long contradictedSinceNanos;
-
-    private long contradictingTerm;
 
     AppendEntriesHandler(RaftServer server) {
         this.server = server;
@@ -94,9 +87,7 @@ final class AppendEntriesHandler {
             return;
         }
         long prevIndex = request.prev().index();
-        if (prevIndex <= log.commitIndex() && contradictsCommittedEntry(request)) {
-            return;
-        }
+
         if (prevIndex < log.commitIndex()) {
             // Committed entries always match the leader's (§5.4.3). Tell the leader to continue after them.
             queueAcknowledgment(request.from(), log.commitIndex(), request.readRound(), request.sentAtNanos());
@@ -110,6 +101,11 @@ final class AppendEntriesHandler {
             // leader's commit index is (figure 2, rule 5).
             commitTo(Math.min(request.leaderCommit(), lastNew));
             server.snapshotHandler.cancelFetchIfObsolete();
+            if (server.rollCall.isOpen()
+                    && lastNew >= request.leaderCommit()
+                    && log.termAt(lastNew) == request.term()) {
+                server.rollCall.close();
+            }
             queueAcknowledgment(request.from(), lastNew, request.readRound(), request.sentAtNanos());
         } else {
             if (expectedTerm == request.term() && prevIndex <= expectedIndex) {
@@ -125,37 +121,12 @@ final class AppendEntriesHandler {
         }
     }
 
-    /**
-     * Returns whether the leader has another entry in the place of a committed one. It may be a deposed leader that this
-     * member has not heard of since a crash.
-     *
-     * @throws HistoryConflict if the leader has committed its entry or stays in office, which needs a voter that has
-     *     lost the other
-     */
-    private boolean contradictsCommittedEntry(AppendEntries request) {
-        EntryId id = request.prev();
-        for (int i = 0; !log.contradictsCommitted(id); i++) {
-            if (i == request.entries().size() || id.index() >= log.commitIndex()) {
-                return false;
-            }
-            id = request.entries().get(i).id();
-        }
-        if (contradictingTerm != request.term()) {
-            contradictingTerm = request.term();
-            contradictedSinceNanos = request.sentAtNanos();
-        }
-        boolean keepsQuorum = request.sentAtNanos() - contradictedSinceNanos
-                > DEPOSED_LEADER_TIMEOUTS * server.settings.electionTimeoutNanos();
-        if (request.leaderCommit() >= id.index() || keepsQuorum) {
-            throw conflictWith(request.from(), id);
-        }
-        return true;
-    }
-
-    static HistoryConflict conflictWith(long leader, EntryId committed) {
-        return new HistoryConflict("the leader, member " + Long.toHexString(leader) + ", has the entry "
-                + committed + " in the place of another one that this member has committed. The other members have"
-                + " continued from older data, for example from a snapshot of a volume");
+    /** Discards what is known about the leader, because another one has the same term. */
+    void forgetLeader() {
+        pendingAcknowledgment = null;
+        verifiedTerm = 0;
+        newestTerm = 0;
+        expectedTerm = 0;
     }
 
     /**
@@ -276,7 +247,8 @@ final class AppendEntriesHandler {
                     heartbeat.sentAtNanos(),
                     server.oldestUnsyncedWriteNanos(),
                     server.repairState().toWire(),
-                    quiesced));
+                    quiesced,
+                    log.appliedIndex() + 1));
         }
     }
 }

@@ -145,7 +145,16 @@ final class ClusterBootstrap {
 
     void onBootstrapProbe(RollCall request) {
         server.sendWhenTermDurable(new RollCallReply(
-                self, request.from(), request.call(), processRun, server.term(), isLogEmpty(), server.configuration()));
+                self,
+                request.from(),
+                request.call(),
+                processRun,
+                server.term(),
+                isLogEmpty(),
+                server.configuration(),
+                server.log.commitIndex(),
+                server.isLeader() || server.elections.mayCampaign() ? server.log.lastIndex() : server.log.commitIndex(),
+                server.log.terms().from(0)));
     }
 
     void onBootstrapProbeReply(RollCallReply reply, long now) {

@@ -43,8 +43,15 @@ final class CommitNotifier {
                 deadline = writes.nextWriteExpectedUntil();
             } else {
                 progress.commitSent = commit;
-                server.sendWhenTermDurable(
-                        new Heartbeat(server.settings.memberId(), progress.peer, server.term(), commit, 0, 0));
+                server.sendWhenTermDurable(new Heartbeat(
+                        server.settings.memberId(),
+                        progress.peer,
+                        server.term(),
+                        commit,
+                        0,
+                        0,
+                        0,
+                        server.history.ownTermId()));
             }
         }
     }

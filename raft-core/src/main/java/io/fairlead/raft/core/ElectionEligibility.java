@@ -34,7 +34,7 @@ final class ElectionEligibility {
     }
 
     /**
-     * Returns whether the configuration allows this member to campaign: it must be a voter with a priority above 0.
+     * Returns whether the configuration allows this member to campaign: it must be a voter.
      *
      * <p>A member whose removal is not known to be committed may also campaign, although its own vote does not count.
      * It may be the only member whose log is up to date enough to win, so the group could otherwise be left without a
@@ -57,7 +57,12 @@ final class ElectionEligibility {
     }
 
     private boolean isEligible(Configuration configuration) {
-        return configuration.isVoter(self) && configuration.priority(self) > 0;
+        return configuration.isVoter(self);
+    }
+
+    /** Returns whether this member has priority 0, so that it campaigns only if the others cannot win. */
+    boolean isLastResort() {
+        return (isRemovalUncommitted() ? previousConfiguration() : server.configuration()).priority(self) == 0;
     }
 
     /** Returns whether another voter has a higher election priority than this member. */

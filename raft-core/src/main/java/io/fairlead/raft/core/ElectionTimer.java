@@ -25,6 +25,9 @@ final class ElectionTimer {
 
     private static final int MAX_DOUBLINGS = 3;
 
+    /** The number of election timeouts that a voter with priority 0 leaves to the others. */
+    private static final int LAST_RESORT_TIMEOUTS = 4;
+
     private final RaftServer server;
     private final SplitMix random;
     private final long timeoutNanos;
@@ -33,6 +36,7 @@ final class ElectionTimer {
     private long stickyUntil = Progress.NEVER;
     private long lastLeaderContact = Progress.NEVER;
     private boolean rearmedAfterPause;
+    private boolean postponedForReplay;
     private boolean suspended;
     private boolean removed;
     private boolean hasTimedOut;
@@ -41,7 +45,7 @@ final class ElectionTimer {
     private int elections;
 
     private long lastVoteTerm;
-    private long lastVoteNanos;
+    private long lastVoteNanos = Progress.NEVER;
 
     ElectionTimer(RaftServer server, SplitMix random) {
         this.server = server;
@@ -139,9 +143,11 @@ final class ElectionTimer {
     }
 
     /**
-     * Returns the extra delay that lets voters with a higher priority campaign first. Only the first timeout has it.
-     */
+     * Returns the extra delay that lets voters with a higher priority campaign first. */
     private long priorityDelayNanos() {
+        if (server.eligibility.isLastResort()) {
+            return LAST_RESORT_TIMEOUTS * timeoutNanos;
+        }
         return !hasTimedOut && server.eligibility.hasHigherPriorityVoter() ? timeoutNanos / 2 : 0;
     }
 
@@ -160,6 +166,13 @@ final class ElectionTimer {
             rearmedAfterPause = true;
             return false;
         }
+        if (server.log.isApplying() && !postponedForReplay && !server.eligibility.isOnlyVoter()) {
+            // Entries have waited for a whole timeout, so this member could serve nothing as the leader. The delay
+            // also covers that of the members with a lower priority.
+            postponedForReplay = true;
+            deadline = now + timeoutNanos + timeoutNanos / 2;
+            return false;
+        }
         hasTimedOut = true;
         return true;
     }
@@ -168,6 +181,7 @@ final class ElectionTimer {
     void onLeaderContact(long now) {
         lastLeaderContact = now;
         rearmedAfterPause = false;
+        postponedForReplay = false;
         hasTimedOut = false;
         removed = false;
         startLeaderStickiness(now);

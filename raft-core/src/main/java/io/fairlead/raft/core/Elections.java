@@ -2,6 +2,7 @@ package io.fairlead.raft.core;
 
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.RequestPreVoteReply;
@@ -21,6 +22,9 @@ final class Elections {
 
     /** The voters that rejected this member's latest campaign, with their reasons. */
     private final TreeMap<Long, Refusal> rejections = new TreeMap<>();
+
+    /** The latest request of each candidate that waits for the {@link ElectionRollCall}. */
+    private final TreeMap<Long, RaftMessage> deferredRequests = new TreeMap<>();
 
     Elections(RaftServer server) {
         this.server = server;
@@ -58,6 +62,7 @@ final class Elections {
      * reconnects (dissertation §9.6).
      */
     void startPreVote(long now) {
+        server.rollCall.keepProbing(now);
         Role.PreCandidate campaign = server.roles.becomePreCandidate("election timeout elapsed without a leader", now);
         rejections.clear();
         campaign.recordVote(self, true);
@@ -96,13 +101,55 @@ final class Elections {
         return others;
     }
 
+    /** Continues what has waited for the roll call. Called at the end of every step. */
+    void resumeAfterRollCall(long now) {
+        if (!server.rollCall.isOpen()) {
+            deferredRequests.clear();
+        } else if (!server.rollCall.isWaiting()) {
+            while (!deferredRequests.isEmpty()) {
+                server.onMessage(deferredRequests.pollFirstEntry().getValue(), now);
+            }
+            if (server.roles.currentRole() instanceof Role.PreCandidate campaign && mayCampaign()) {
+                tallyVotes(campaign, now);
+            }
+        }
+    }
+
+    /** Returns whether a request must wait for the roll call. A rejection would cost its sender a whole timeout. */
+    private boolean deferForRollCall(RaftMessage request, long now) {
+        server.rollCall.keepProbing(now);
+        server.rollCall.onElectionPossible(now);
+        boolean waits = server.rollCall.isWaiting() && !server.eligibility.isLeaderSticky(now);
+        if (waits) {
+            deferredRequests.put(request.from(), request);
+        }
+        return waits;
+    }
+
     void onRequestPreVote(RequestPreVote request, long now) {
+        if (deferForRollCall(request, now)) {
+            return;
+        }
         Refusal refusal = preVoteRejectionReason(request, now);
         // A grant carries the requested term, so that the requester can tell it from a grant for another term. A
         // rejection carries this member's term, so that a requester with a stale term can catch up. Otherwise the
         // member with the best log could be rejected forever (pre-vote: dissertation §9.6).
         long term = refusal == Refusal.NONE ? request.term() : server.term();
         server.sendWhenTermDurable(new RequestPreVoteReply(self, request.from(), term, refusal, server.leader()));
+        if (shouldCampaignInstead(request, now)) {
+            startPreVote(now);
+        }
+    }
+
+    /** Returns whether the group may be waiting for this member's longer log, so that it should not await its timeout. */
+    private boolean shouldCampaignInstead(RequestPreVote request, long now) {
+        return (server.rollCall.isOpen() || server.eligibility.isLastResort())
+                && !isLogUpToDate(request.last())
+                && server.configuration().isVoter(request.from())
+                && server.roles.currentRole() instanceof Role.Follower
+                && !server.timer.isWithinStickyPeriod(now)
+                && server.timer.nanosSinceVote(now) >= server.settings.electionTimeoutNanos()
+                && mayCampaign();
     }
 
     /**
@@ -129,6 +176,9 @@ final class Elections {
         if (!isLogUpToDate(request.last())) {
             return Refusal.LOG_BEHIND;
         }
+        if (!server.rollCall.supports(request.from(), request.last(), now)) {
+            return Refusal.LOG_BEHIND;
+        }
         return shouldCampaignFirst(request) ? Refusal.LOWER_PRIORITY : Refusal.NONE;
     }
 
@@ -153,6 +203,7 @@ final class Elections {
                 && configuration.priority(request.from()) < configuration.priority(self)
                 && request.last().equals(log.lastEntryId())
                 && !server.timer.hasTimedOut()
+                && !server.log.isApplying()
                 && mayCampaign();
     }
 
@@ -199,6 +250,9 @@ final class Elections {
     }
 
     void onRequestVote(RequestVote request, long now) {
+        if (deferForRollCall(request, now)) {
+            return;
+        }
         // This member remembers only its vote in the current term, so a vote in an earlier term could be its second
         // one. The rejection tells the candidate the current term (§5.1).
         if (request.term() < server.term()) {
@@ -218,7 +272,7 @@ final class Elections {
             }
             server.roles.becomeFollower(request.term(), 0, "a candidate has a higher term", now);
         }
-        Refusal refusal = voteRejectionReason(request);
+        Refusal refusal = voteRejectionReason(request, now);
         if (refusal != Refusal.NONE) {
             rejectVote(request, refusal);
             return;
@@ -233,7 +287,7 @@ final class Elections {
     }
 
     /** Returns the reason to reject a vote request of the current term, or {@code NONE} to grant it (figure 2). */
-    private Refusal voteRejectionReason(RequestVote request) {
+    private Refusal voteRejectionReason(RequestVote request, long now) {
         if (!server.repair.mayVoteFor(request.last())) {
             return Refusal.IN_REPAIR;
         }
@@ -248,6 +302,9 @@ final class Elections {
         }
         if (isNonVoterWithEmptyLog(request.from(), request.last())) {
             return Refusal.REMOVED;
+        }
+        if (!server.rollCall.supports(request.from(), request.last(), now)) {
+            return Refusal.LOG_BEHIND;
         }
         // Every majority includes a voter that has all committed entries. That voter must reject a candidate with an
         // older log, which as leader would overwrite them (Leader Completeness, §5.4.1).
@@ -286,7 +343,7 @@ final class Elections {
      * still in contact with the leader and would reject it.
      */
     void onTimeoutNow(TimeoutNow message, long now) {
-        if (message.term() == server.term() && mayCampaign()) {
+        if (message.term() == server.term() && mayCampaign() && !server.eligibility.isLastResort()) {
             startElection(true, now);
         }
     }
@@ -303,7 +360,10 @@ final class Elections {
                 server.roles.becomeLeader("elected by " + campaign.granted, now);
             }
         } else if (outcome == Quorum.Outcome.WON) {
-            startElection(false, now);
+            server.rollCall.onElectionPossible(now);
+            if (!server.rollCall.isWaiting() && server.rollCall.supports(self, log.lastEntryId(), now)) {
+                startElection(false, now);
+            }
         }
     }
 }

@@ -76,8 +76,9 @@ final class GroupDiagnostics {
             addFinding(
                     "this member is not one of the voters " + configuration.voters() + " and does not start elections");
         } else if (configuration.priority(server.settings.memberId()) == 0) {
-            addFinding("this member has priority 0 and does not start elections");
+            addFinding("this member has priority 0, and starts an election only if no other voter wins one");
         }
+        server.rollCall.describe().forEach(this::addFinding);
         if (server.snapshotHandler.isInProgress()) {
             addFinding("this member is receiving a snapshot and does not start elections until it is installed");
         }
@@ -159,7 +160,10 @@ final class GroupDiagnostics {
     }
 
     private void addLeaderFindings(Leadership leadership) {
-        addFinding("this member is the leader in term " + server.term()
+        addFinding((server.isVisibleLeader()
+                        ? "this member is the leader in term "
+                        : "this member has priority 0, and replicates its log until another voter can take over, in term ")
+                + server.term()
                 + (leadership.hasCommittedInTerm()
                         ? ""
                         : ", but no entry of this term is committed yet: reads have to wait"));

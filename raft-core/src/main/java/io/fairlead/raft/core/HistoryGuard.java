@@ -27,10 +27,7 @@ import java.util.TreeMap;
  *   <li>A majority of its voters has another ID.
  *   <li>It is the only voter, and is contacted by another history, or by a leader that it has not voted for. The second
  *       needs no ID, and also finds a disk from before the group grew.
- *   <li>The leader has another entry in the place of one that this member has committed, and commits it or stays in
- *       office for six election timeouts.
- *   <li>It has no leader, and another member leads the term of its last entry than the one that wrote it. The first
- *       entry of a term names its leader.
+ *   <li>{@link ForkGuard} or {@link ElectionRollCall} finds that the group has replaced its committed entries.
  * </ul>
  */
 final class HistoryGuard {
@@ -41,7 +38,6 @@ final class HistoryGuard {
     private long confirmedId;
 
     private boolean isRecorded;
-    private TermLeader lastLeader;
 
     /** The latest tag of each peer that sends tags. */
     private final SortedMap<Long, Long> peerTags = new TreeMap<>();
@@ -51,7 +47,6 @@ final class HistoryGuard {
         this.newHistoryId = restored.newId();
         this.confirmedId = restored.confirmedId();
         this.isRecorded = restored.isRecorded();
-        this.lastLeader = restored.lastLeader();
     }
 
     long historyId() {
@@ -101,8 +96,9 @@ final class HistoryGuard {
                 .orElse(newHistoryId);
     }
 
-    void onAppended(Entry entry) {
-        lastLeader = TermLeader.of(entry, lastLeader);
+    /** Returns the ID of the current term if this member leads it. It differs in every run of every member. */
+    long ownTermId() {
+        return newHistoryId == 0 ? 0 : new SplitMix(newHistoryId + server.term()).nextId();
     }
 
     /** Called when this member has committed an entry as the leader. */
@@ -135,15 +131,7 @@ final class HistoryGuard {
             }
             discardIfMistakenForLeaders(message, now);
         }
-        if (isSecondLeaderOfTerm(message)) {
-            if (server.leader() != 0) {
-                return false; // A member that has a leader stays with it, so that a working majority does not stop.
-            }
-            throw new HistoryConflict("member " + Long.toHexString(message.from()) + " leads term " + lastLeader.term()
-                    + ", but this member has entries that member " + Long.toHexString(lastLeader.leader())
-                    + " wrote as its leader. The other members have continued from older data, for example from a"
-                    + " snapshot of a volume");
-        }
+
         // The leader's tag takes precedence over the log, which begins with earlier IDs after a disaster recovery.
         if (!isRecorded
                 && HistoryTag.isConfirmed(tag)
@@ -152,12 +140,6 @@ final class HistoryGuard {
             record(senderId);
         }
         return true;
-    }
-
-    private boolean isSecondLeaderOfTerm(RaftMessage message) {
-        return message.from() != lastLeader.leader()
-                && leaderTerm(message) == lastLeader.term()
-                && server.log.lastEntryId().term() == lastLeader.term();
     }
 
     private boolean recordPeerTag(long peer, long tag) {
@@ -244,7 +226,7 @@ final class HistoryGuard {
     }
 
     /** Returns the term of a message that only a leader sends, or -1 for any other message. */
-    private static long leaderTerm(RaftMessage message) {
+    static long leaderTerm(RaftMessage message) {
         if (message instanceof AppendEntries append) {
             return append.term();
         }

@@ -51,9 +51,7 @@ final class InstallSnapshotHandler {
         SnapshotMeta offered = offer.snapshot();
         EntryId last = offered.lastIncluded();
         if (last.index() <= log.commitIndex()) {
-            if (log.contradictsCommitted(last)) {
-                throw AppendEntriesHandler.conflictWith(offer.from(), last);
-            }
+
             appendHandler.queueAcknowledgment(offer.from(), log.commitIndex(), 0, 0);
         } else if (log.contains(last)) {
             appendHandler.recordLogMatch(last.index());
@@ -118,6 +116,9 @@ final class InstallSnapshotHandler {
     void onSnapshotReceived(SnapshotMeta received) {
         if (!isCurrentSnapshot(received.id()) || installing) {
             return;
+        }
+        if (server.forks.contradictsCommitted(received)) { // Another leader has sent entries during the fetch.
+            throw ForkGuard.conflictWith("the snapshot of member " + Long.toHexString(from));
         }
         // If the log has caught up during the fetch, installing the snapshot could undo applied entries (§7).
         if (received.lastIncluded().index() <= log.commitIndex()) {

@@ -10,6 +10,9 @@ final class LeaderPriorityPolicy {
     /** The number of election timeouts between two attempts to transfer leadership. */
     private static final int RETRY_TIMEOUTS = 20;
 
+    /** The same for a leader with priority 0, under which no application runs its leader tasks. */
+    private static final int INTERIM_RETRY_TIMEOUTS = 2;
+
     private final RaftServer server;
     private long nextAttempt = Progress.NEVER;
 
@@ -17,7 +20,7 @@ final class LeaderPriorityPolicy {
         this.server = server;
     }
 
-    /** Transfers leadership to a responsive voter with a higher priority, if one has all committed entries. */
+    /** Transfers leadership to a responsive voter with a higher priority, if one has caught up. */
     void transferToPreferredLeader(Leadership leadership, long now) {
         if (leadership.leadershipTransfer().isPending()
                 || now < nextAttempt
@@ -31,9 +34,12 @@ final class LeaderPriorityPolicy {
                 configuration,
                 progress -> configuration.priority(progress.peer) > ownPriority
                         && leadership.hasRecentContact(progress.peer, now)
+                        && progress.hasIntactData()
+                        && !progress.isReplaying
                         && progress.matchIndex() >= server.log.commitIndex());
         if (preferred != null) {
-            nextAttempt = now + RETRY_TIMEOUTS * server.settings.electionTimeoutNanos();
+            int timeouts = server.roles.isRoleHidden() ? INTERIM_RETRY_TIMEOUTS : RETRY_TIMEOUTS;
+            nextAttempt = now + timeouts * server.settings.electionTimeoutNanos();
             server.outbox.onAutomaticTransfer(preferred.peer, "the target has a higher priority");
             leadership.leadershipTransfer().start(0, preferred.peer, now);
         }

@@ -136,6 +136,7 @@ final class LeaderQuiescence {
                 && progress.matchIndex() == last
                 && progress.commitSent >= last
                 && progress.hasIntactData()
+                && !progress.isReplaying
                 && !progress.isBeingRemoved()
                 && server.quiescence.processRunIdOf(progress.peer) != 0;
     }

@@ -48,6 +48,7 @@ final class Leadership {
     private final LeadershipTransfer transfer;
     private final MembershipChange membership;
     private final QuorumLatency latency;
+    private final ReplayMonitor replay;
     private final long termStartIndex;
     private final long priorityTransferAfterNanos;
 
@@ -68,6 +69,7 @@ final class Leadership {
         this.quiescence = new LeaderQuiescence(server, this, now);
         this.transfer = new LeadershipTransfer(server, this);
         this.membership = new MembershipChange(server, this);
+        this.replay = new ReplayMonitor(server);
         this.latency = new QuorumLatency(settings.electionTimeoutNanos(), server.timer.nanosSinceVote(now), now);
         onConfigurationChanged(now);
         heartbeatDeadline = now;
@@ -83,9 +85,7 @@ final class Leadership {
         } else {
             // Only an entry of this term can commit those of earlier terms (§5.4.2). Without the no-op, they and all
             // reads would have to wait for the next write (§8).
-            Entry noOp = TermLeader.entry(EntryKind.NO_OP, settings.memberId(), ByteBuffer.allocate(0));
-            append(noOp);
-            server.history.onAppended(noOp);
+            append(Terms.leaderEntry(EntryKind.NO_OP, server.history.ownTermId(), ByteBuffer.allocate(0)));
         }
     }
 
@@ -237,6 +237,7 @@ final class Leadership {
         }
         peers.removeIf(progress -> tryFinishPeerRemoval(progress, now));
         assignHistoryIfMissing(now);
+        replay.onHeartbeatTimeout(now);
         if (!quiescence.updateAndCheckHeartbeatNeeded(now)) {
             heartbeatDeadline = Long.MAX_VALUE;
             return;
@@ -246,7 +247,7 @@ final class Leadership {
             sendHeartbeat(progress, now);
         }
         membership.promoteIfCaughtUp(now);
-        if (hasCommittedInTerm() && now >= priorityTransferAfterNanos) {
+        if (hasCommittedInTerm() && (now >= priorityTransferAfterNanos || server.roles.isRoleHidden())) {
             server.priorityPolicy.transferToPreferredLeader(this, now);
         }
     }
@@ -281,7 +282,8 @@ final class Leadership {
                 commit,
                 reads.pendingReadRound(),
                 nonZeroTimestamp(now),
-                quiescence.processRunIdIfQuiescing()));
+                quiescence.processRunIdIfQuiescing(),
+                server.history.ownTermId()));
     }
 
     /** Returns a send time that is never 0, because 0 in a message means that no response is wanted. */
@@ -393,6 +395,8 @@ final class Leadership {
             latency.recordRoundTrip(now - reply.sentAtNanos(), now);
         }
         quiescence.onHeartbeatReply(progress, reply, now);
+        replay.onHeartbeatReply(progress, reply);
+        transfer.sendTimeoutNowIfCaughtUp();
         progress.probeSent = false;
         boolean tailMayBeLost = progress.state() == Progress.State.REPLICATE
                 && progress.matchIndex() < log.lastIndex()
@@ -436,6 +440,7 @@ final class Leadership {
                     && server.configuration().voters().contains(progress.peer);
         }
         server.history.onCommitted();
+        server.rollCall.close();
         if (!heldProposals.isEmpty() && !server.history.isProvisional()) {
             heldProposals.forEach(this::append);
             heldProposals.clear();

@@ -15,6 +15,9 @@ final class LeadershipTransfer {
     private long deadline = Long.MAX_VALUE;
     private boolean timeoutNowSent;
 
+    /** Whether the caller named the target. Otherwise it is the best voter, and takes over even if it is replaying. */
+    private boolean isTargetNamed;
+
     LeadershipTransfer(RaftServer server, Leadership leadership) {
         this.server = server;
         this.leadership = leadership;
@@ -65,6 +68,7 @@ final class LeadershipTransfer {
             }
             changeId = newChange;
             target = chosen;
+            isTargetNamed = requestedTarget != 0;
             timeoutNowSent = false;
             deadline = now + server.settings.electionTimeoutNanos();
             sendTimeoutNowIfCaughtUp();
@@ -92,7 +96,7 @@ final class LeadershipTransfer {
 
     /** Sends TimeoutNow once the target has the entire log. With fewer entries, it could lose the election. */
     void sendTimeoutNowIfCaughtUp() {
-        if (!isPending() || timeoutNowSent) {
+        if (!isPending() || timeoutNowSent || awaitsReplay()) {
             return;
         }
         Progress progress = leadership.progressOf(target);
@@ -105,6 +109,11 @@ final class LeadershipTransfer {
         }
     }
 
+    private boolean awaitsReplay() {
+        Progress progress = leadership.progressOf(target);
+        return isTargetNamed && progress != null && progress.isReplaying;
+    }
+
     /** Aborts the leadership transfer if the new configuration does not allow the target to lead. */
     void onConfigurationChanged() {
         if (isPending() && !SuccessorSelector.mayLead(server.configuration(), target)) {
@@ -115,7 +124,9 @@ final class LeadershipTransfer {
     void onTick(long now) {
         if (now >= deadline) {
             finishTransfer(
-                    Refusal.NO_QUORUM, "member " + target + " did not become the leader within an election timeout");
+                    Refusal.NO_QUORUM,
+                    "member " + target + " did not become the leader within an election timeout"
+                            + (awaitsReplay() ? ", because it is still applying its log" : ""));
         }
     }
 

@@ -39,7 +39,7 @@ final class LogEditor {
                 "a leader may append only entries of its term (§5.3)");
         log.append(entry);
         server.repair.recordIfRepairMarker(entry);
-        server.history.onAppended(entry);
+
         if (entry.kind() == EntryKind.CONFIGURATION) {
             configurations.append(entry.id(), Configuration.decode(entry.payload()));
             onConfigurationChanged(now);
@@ -48,8 +48,8 @@ final class LogEditor {
 
     /** Appends a configuration as the leader. */
     void appendConfiguration(Configuration configuration, long now) {
-        Entry entry = TermLeader.entry(
-                EntryKind.CONFIGURATION, server.settings.memberId(), ByteBuffer.wrap(configuration.encode()));
+        Entry entry = Terms.leaderEntry(
+                EntryKind.CONFIGURATION, server.history.ownTermId(), ByteBuffer.wrap(configuration.encode()));
         append(entry.stamp(server.term(), log.lastIndex() + 1), now);
     }
 
@@ -75,7 +75,7 @@ final class LogEditor {
         check(!server.isLeader(), "a leader must not replace its log (Leader Append-Only, §5.3)");
         check(!log.contains(snapshot.lastIncluded()), "a log that matches the snapshot must be kept (figure 13)");
         checkAtMost("term of the snapshot", snapshot.lastIncluded().term(), "current term", server.term());
-        log.resetToSnapshot(snapshot.lastIncluded());
+        log.resetToSnapshot(snapshot.lastIncluded(), snapshot.terms());
         server.repair.onLogReset();
         persistent.queueLogReset(snapshot.lastIncluded());
         long configurationTerm =

@@ -106,6 +106,7 @@ final class LogReplicator {
                 log.commitIndex(),
                 leadership.readHandler().currentRound(),
                 Leadership.nonZeroTimestamp(now),
-                entries));
+                entries,
+                log.terms().from(prevIndex)));
     }
 }

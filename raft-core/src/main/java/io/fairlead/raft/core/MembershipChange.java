@@ -247,7 +247,9 @@ final class MembershipChange {
             pending = null;
             server.outbox.onChangeFinished(change.id, Refusal.NONE, "done");
         }
-        if (!SuccessorSelector.mayLead(current.configuration(), server.settings.memberId())) {
+        // An interim leader stays until a successor has its entries, or it would only be elected again.
+        boolean isInterim = server.roles.isRoleHidden() && server.eligibility.isEligible();
+        if (!isInterim && !SuccessorSelector.mayLead(current.configuration(), server.settings.memberId())) {
             server.roles.transferLeadershipAndStepDown(leadership, now);
         }
     }

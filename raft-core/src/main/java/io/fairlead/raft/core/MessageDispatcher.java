@@ -33,6 +33,10 @@ final class MessageDispatcher {
     }
 
     void onMessage(RaftMessage message, long now) {
+        long leaderTerm = HistoryGuard.leaderTerm(message);
+        if (leaderTerm >= server.term() && !server.forks.admits(message, leaderTerm, now)) {
+            return;
+        }
         if (message instanceof AppendEntries m) {
             server.appendHandler.onAppendEntries(m, now);
         } else if (message instanceof AppendEntriesReply m) {
@@ -62,6 +66,7 @@ final class MessageDispatcher {
 
     private void dispatchControlMessage(RaftMessage message, long now) {
         server.quiescence.unquiesce(now);
+        server.rollCall.onContact(message.from());
         if (message instanceof RequestPreVote m) {
             elections.onRequestPreVote(m, now);
         } else if (message instanceof RequestPreVoteReply m) {
@@ -84,6 +89,7 @@ final class MessageDispatcher {
         } else if (message instanceof RollCallReply m) {
             server.repair.clusterBootstrap().onBootstrapProbeReply(m, now);
             server.repair.seedRollCall().onReply(m, now);
+            server.rollCall.onReply(m, now);
         }
     }
 

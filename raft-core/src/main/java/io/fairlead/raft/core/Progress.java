@@ -82,6 +82,9 @@ final class Progress {
     long commitAwaited;
     /** Whether the peer has confirmed that it is quiesced. */
     boolean quiesced;
+
+    /** Whether the peer's state machine is far behind the leader's, according to the {@link ReplayMonitor}. */
+    boolean isReplaying;
     /** How long the peer's oldest unsynced write has been waiting, according to its last response. */
     long unsyncedNanos;
 

@@ -10,6 +10,7 @@ import io.fairlead.raft.message.RaftMessage;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.TermStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +48,9 @@ public final class RaftServer {
     final DiskStallMonitor disk;
     final FollowerQuiescence quiescence;
 
-    private final Elections elections;
+    final ForkGuard forks;
+    final ElectionRollCall rollCall;
+    final Elections elections;
     private final ProposalForwarder forwarder;
     private final MessageDispatcher dispatcher;
     private final SplitMix random;
@@ -80,7 +83,10 @@ public final class RaftServer {
         this.quiescence = new FollowerQuiescence(this);
         this.elections = new Elections(this);
         this.forwarder = new ProposalForwarder(this, random.next(), restored);
-        this.repair = new RepairMode(this, restored, random.next(), now);
+        long processRun = random.next();
+        this.repair = new RepairMode(this, restored, processRun, now);
+        this.forks = new ForkGuard(this);
+        this.rollCall = new ElectionRollCall(this, processRun - 1); // The bootstrap's probe IDs count upward.
         this.history = new HistoryGuard(this, restored.history());
         this.dispatcher = new MessageDispatcher(this, elections, forwarder);
         if (eligibility.mayHaveGrantedLease(restored.fresh())) {
@@ -89,6 +95,9 @@ public final class RaftServer {
             timer.startLeaderStickiness(now);
         }
         timer.start(now);
+        if (restored.history().mayBeOutdated()) {
+            rollCall.open(now);
+        }
     }
 
     // Inputs from the runtime.
@@ -152,7 +161,8 @@ public final class RaftServer {
     /** Returns the time at which {@link #onTick} must be called next. */
     public long nextDeadlineNanos() {
         Leadership leadership = leadership();
-        long deadline = leadership != null ? leadership.nextDeadline() : timer.deadline();
+        long deadline =
+                Math.min(rollCall.deadline(), leadership != null ? leadership.nextDeadline() : timer.deadline());
         return Math.min(deadline, Math.min(repair.nextProbeOrMarkerDeadline(), reads.oldestRequestDeadline()));
     }
 
@@ -313,7 +323,7 @@ public final class RaftServer {
     public void transferLeadership(long changeId, long target, long now) {
         quiescence.unquiesce(now);
         Leadership leadership = leadership();
-        if (leadership != null) {
+        if (leadership != null && isVisibleLeader()) {
             leadership.leadershipTransfer().start(changeId, target, now);
         } else {
             rejectChangeAsNotLeader(changeId);
@@ -324,7 +334,7 @@ public final class RaftServer {
     public void changeMembership(long changeId, Configuration target, long expectedVersion, long now) {
         quiescence.unquiesce(now);
         Leadership leadership = leadership();
-        if (leadership != null) {
+        if (leadership != null && isVisibleLeader()) {
             leadership.membershipChange().start(changeId, target, expectedVersion, now);
         } else {
             rejectChangeAsNotLeader(changeId);
@@ -375,6 +385,8 @@ public final class RaftServer {
      * Ends a step: sends pending messages, submits the disk batch, and passes committed entries to the state machine.
      */
     public void flush(long now) {
+        rollCall.advance(now);
+        elections.resumeAfterRollCall(now);
         Leadership leadership = leadership();
         if (leadership != null) {
             leadership.replicate(now);
@@ -482,6 +494,26 @@ public final class RaftServer {
     /** Returns whether this member is the leader. */
     public boolean isLeader() {
         return leadership() != null;
+    }
+
+    /** Returns the role that the application sees. A voter with priority 0 always appears as a follower. */
+    public String visibleRole() {
+        return roles.isRoleHidden() ? "FOLLOWER" : role();
+    }
+
+    /** Returns the leader that the application sees, which is 0 while this member leads with priority 0. */
+    public long visibleLeader() {
+        return roles.isRoleHidden() ? 0 : leader();
+    }
+
+    /** Returns whether the application sees this member as the leader. */
+    public boolean isVisibleLeader() {
+        return isLeader() && !roles.isRoleHidden();
+    }
+
+    /** Returns the newest terms of the committed entries up to {@code index}. */
+    public List<TermStart> committedTerms(long index) {
+        return log.terms().upTo(Math.min(index, log.commitIndex()));
     }
 
     /** Returns whether this member was removed from the group, as far as it knows. */
@@ -600,7 +632,7 @@ public final class RaftServer {
     /** Returns the replication status of the other members, or an empty list if this member is not the leader. */
     public List<FollowerStatus> followerStatuses(long now) {
         Leadership leadership = leadership();
-        return leadership == null
+        return leadership == null || !isVisibleLeader()
                 ? List.of()
                 : leadership.peerProgress().stream()
                         .filter(progress -> !progress.isBeingRemoved())

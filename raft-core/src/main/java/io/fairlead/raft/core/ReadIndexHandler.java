@@ -51,7 +51,13 @@ final class ReadIndexHandler {
         if (pendingRequests.remove(reply.requestId()) == null) {
             return;
         }
-        if (reply.refusal() == Refusal.NONE) {
+        long commitIndex = server.log.commitIndex();
+        if (reply.refusal() == Refusal.NONE
+                && reply.index() <= commitIndex
+                && server.log.termAt(commitIndex) < server.term()) {
+            // The read index is an entry of the leader's term, so this log has forked from the leader's.
+            server.outbox.onReadRejected(reply.requestId(), Refusal.NOT_LEADER);
+        } else if (reply.refusal() == Refusal.NONE) {
             server.outbox.onReadReady(reply.requestId(), reply.index());
         } else {
             server.outbox.onReadRejected(reply.requestId(), reply.refusal());

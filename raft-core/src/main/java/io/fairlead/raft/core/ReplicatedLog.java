@@ -6,6 +6,7 @@ import static io.fairlead.raft.core.Invariant.checkEqual;
 
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.TermStart;
 import java.util.ArrayDeque;
 import java.util.List;
 
@@ -50,7 +51,8 @@ final class ReplicatedLog {
 
     ReplicatedLog(RestoredState restored, long cacheBytes) {
         this.beforeFirst = restored.beforeFirst();
-        this.terms = new TermIndex(beforeFirst, restored.terms());
+        this.terms =
+                new TermIndex(beforeFirst, restored.terms(), restored.history().terms());
         this.tail = new LogTail(restored.last().index() - restored.tail().size(), cacheBytes);
         for (Entry entry : restored.tail()) {
             checkIsNextIndex(entry);
@@ -132,10 +134,19 @@ final class ReplicatedLog {
 
     /** Returns whether this log has committed another entry at the index of {@code id}. */
     boolean contradictsCommitted(EntryId id) {
-        // The terms of compacted entries are unknown, but they never decrease along a log.
+        // The terms of compacted entries may be unknown, but they never decrease along a log.
         return id.index() < beforeFirst.index()
                 ? id.term() > beforeFirst.term()
                 : id.index() <= commitIndex && !contains(id);
+    }
+
+    /** Returns whether a log with these terms and this last index has another entry in the place of a committed one. */
+    boolean contradictsCommitted(List<TermStart> otherTerms, long otherLastIndex) {
+        return terms.differsAt(Math.min(commitIndex, otherLastIndex), otherTerms);
+    }
+
+    TermIndex terms() {
+        return terms;
     }
 
     boolean contains(EntryId id) {
@@ -162,7 +173,7 @@ final class ReplicatedLog {
     /** Appends an entry, which must have the next index and must not have a lower term than the last entry. */
     void append(Entry entry) {
         checkIsNextIndex(entry);
-        terms.append(entry.index(), entry.term());
+        terms.append(entry.index(), entry.term(), Terms.idOf(entry));
         tail.add(entry);
     }
 
@@ -194,12 +205,12 @@ final class ReplicatedLog {
      * is on disk. If the snapshot were acknowledged earlier and then lost, the old log would look intact, and the loss
      * would go undetected.
      */
-    void resetToSnapshot(EntryId lastIncluded) {
+    void resetToSnapshot(EntryId lastIncluded, List<TermStart> includedTerms) {
         long index = lastIncluded.index();
         checkAtMost("commit index", commitIndex, "snapshot index", index);
         durableIndex = Math.min(durableIndex, commitIndex);
         beforeFirst = lastIncluded;
-        terms.reset(lastIncluded);
+        terms.reset(lastIncluded, includedTerms);
         tail.reset(index);
         for (PendingWrite write : inFlight) {
             write.lastIndex = 0;
@@ -292,6 +303,11 @@ final class ReplicatedLog {
                 outbox.apply(from, to, tail.slice(from, to));
             }
         }
+    }
+
+    /** Returns whether the state machine has received entries that it has not applied yet. */
+    boolean isApplying() {
+        return appliedIndex < applyingIndex;
     }
 
     /** Returns whether some committed entries have not been passed to the state machine yet. */

@@ -5,6 +5,7 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.RepairState;
+import io.fairlead.raft.message.TermStart;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -44,11 +45,13 @@ public record RestoredState(
      * @param confirmedId the ID of the history that the member's data belongs to, or 0 if only the log can tell
      * @param isRecorded whether that ID is from {@link Outbox#recordHistory}, as opposed to the state machine
      * @param newId the random ID that this member gives a group without one if it leads; 0 if it assigns none
-     * @param lastLeader the leader that wrote the last term of the log
+     * @param terms the newest terms with their IDs, including compacted ones
+     * @param mayBeOutdated whether the state is from a disk that may have been rolled back
      */
-    public record History(long confirmedId, boolean isRecorded, long newId, TermLeader lastLeader) {}
+    public record History(
+            long confirmedId, boolean isRecorded, long newId, List<TermStart> terms, boolean mayBeOutdated) {}
 
-    /** Creates the recovered state of a member that has no history ID, and assigns none. */
+    /** Creates the recovered state of a member whose disk is never rolled back, and that uses no history or term IDs. */
     public RestoredState(
             HardState hardState,
             EntryId beforeFirst,
@@ -71,7 +74,7 @@ public record RestoredState(
                 repairState,
                 fresh,
                 lostUpTo,
-                new History(0, false, 0, TermLeader.UNKNOWN));
+                new History(0, false, 0, List.of(), false));
     }
 
     /** Creates a recovered state with no known upper bound for lost entries. */

@@ -13,6 +13,9 @@ final class RoleTransitions {
     private Role role = new Role.Follower();
     private long leader;
 
+    /** Whether this member campaigns or leads despite its priority 0, which its application must not see. */
+    private boolean isRoleHidden;
+
     RoleTransitions(RaftServer server) {
         this.server = server;
         this.persistent = server.persistent;
@@ -31,6 +34,10 @@ final class RoleTransitions {
     /** Returns the ID of the known leader, or 0 if none is known. */
     long leader() {
         return leader;
+    }
+
+    boolean isRoleHidden() {
+        return isRoleHidden;
     }
 
     boolean isFollowing(long other) {
@@ -97,11 +104,12 @@ final class RoleTransitions {
         Role previous = role;
         role = next;
         leader = newLeader;
+        isRoleHidden = !(next instanceof Role.Follower) && server.eligibility.isLastResort();
         server.reads.rejectPendingReads();
         if (previous instanceof Role.Leader formerLeader) {
             formerLeader.leadership.onStepDown();
         }
-        server.outbox.onRoleChanged(server.role(), persistent.term(), leader, reason);
+        server.outbox.onRoleChanged(server.visibleRole(), persistent.term(), server.visibleLeader(), reason);
     }
 
     /**

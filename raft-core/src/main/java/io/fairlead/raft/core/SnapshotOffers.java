@@ -33,8 +33,20 @@ final class SnapshotOffers {
             progress.becomeSnapshot(snapshot.lastIncluded().index(), now);
             server.outbox.onSnapshotOffered(progress.peer, snapshot);
             server.sendWhenTermDurable(
-                    new InstallSnapshot(server.settings.memberId(), progress.peer, server.term(), snapshot));
+                    new InstallSnapshot(server.settings.memberId(), progress.peer, server.term(), withTerms(snapshot)));
         }
+    }
+
+    /** Adds the terms, which a snapshot of an earlier release or from a custom store lacks. */
+    private SnapshotMeta withTerms(SnapshotMeta stored) {
+        return new SnapshotMeta(
+                stored.id(),
+                stored.lastIncluded(),
+                stored.configuration(),
+                stored.configurationIndex(),
+                stored.sizeBytes(),
+                stored.crc32c(),
+                server.log.terms().upTo(stored.lastIncluded().index()));
     }
 
     void onReply(InstallSnapshotReply reply, long now) {

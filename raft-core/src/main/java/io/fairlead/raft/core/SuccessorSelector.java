@@ -5,9 +5,11 @@ import java.util.Comparator;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses the next leader: by the most complete log, then the fastest disk, then the most recent response. */
+/** Chooses the next leader: one that is not replaying, then by the longest log, the fastest disk and the latest response. */
 final class SuccessorSelector {
-    private static final Comparator<Progress> BY_READINESS = Comparator.<Progress>comparingLong(Progress::matchIndex)
+    private static final Comparator<Progress> BY_READINESS = Comparator.<Progress, Boolean>comparing(
+                    progress -> !progress.isReplaying)
+            .thenComparingLong(Progress::matchIndex)
             .thenComparing(Comparator.<Progress>comparingLong(progress -> progress.unsyncedNanos)
                     .reversed())
             .thenComparingLong(progress -> progress.ackedSendNanos);

@@ -16,7 +16,8 @@ import java.util.zip.CRC32C;
  * field.
  *
  * <p>{@code kind} is 0 for a no-op, 1 for a command and 2 for a configuration. In the entries that a leader appends by
- * itself, {@code sequence} is -1 and {@code source} is its member ID.
+ * itself, {@code sequence} is -2 and {@code source} is its {@linkplain TermStart#termId() term ID}.
+ * Builds of feature level 4 wrote -1 and the member ID.
  *
  * <p><b>Threads:</b> immutable after it is {@linkplain #stamp stamped}. Until then, only the proposer may use it.
  */

@@ -13,6 +13,7 @@ package io.fairlead.raft.message;
  * @param standing whether this reply counts toward a quorum
  * @param quiesced whether the follower is quiesced, and so expects no group heartbeats while it receives the heartbeats of
  *     the leader's node
+ * @param nextIndexToApply the index after the follower's last applied entry, or 0 if it is not reported
  */
 public record HeartbeatReply(
         long from,
@@ -22,8 +23,32 @@ public record HeartbeatReply(
         long sentAtNanos,
         long unsyncedNanos,
         Standing standing,
-        boolean quiesced)
+        boolean quiesced,
+        long nextIndexToApply)
         implements RaftMessage {
+    /**
+     * Creates a reply that does not report the applied entries.
+     *
+     * @param from the sender
+     * @param to the receiver
+     * @param term the sender's term
+     * @param readRound copied from the request
+     * @param sentAtNanos copied from the request
+     * @param unsyncedNanos how long the follower's oldest unsynced write has been waiting
+     * @param standing whether this reply counts toward a quorum
+     * @param quiesced whether the follower is quiesced
+     */
+    public HeartbeatReply(
+            long from,
+            long to,
+            long term,
+            long readRound,
+            long sentAtNanos,
+            long unsyncedNanos,
+            Standing standing,
+            boolean quiesced) {
+        this(from, to, term, readRound, sentAtNanos, unsyncedNanos, standing, quiesced, 0);
+    }
     /**
      * Creates the reply of a member that is not quiesced.
      *

@@ -8,7 +8,8 @@ package io.fairlead.raft.message;
  * @param incarnation the random number chosen when the member's data directory was initialized, or 0 if it is not known
  *     yet. After its disk is wiped, a member has a different incarnation and is no longer the same member
  * @param priority the election priority: among equally suitable voters, a higher value is preferred as leader. With 0,
- *     the member never becomes leader, so the group has no leader as long as only this member has all committed entries
+ *     the member's application never sees it lead. If no other voter can be elected, it replicates its log until one can
+ *     take over
  */
 public record Member(long id, String address, long incarnation, int priority) {
     /** The default election priority. */

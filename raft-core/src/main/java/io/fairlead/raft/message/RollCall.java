@@ -1,8 +1,8 @@
 package io.fairlead.raft.message;
 
 /**
- * The bootstrap probe, which checks that a voter's log is empty before the cluster is bootstrapped (decision record
- * 0008).
+ * Asks a member about its log: before a cluster is bootstrapped (decision record 0008), and before the first election
+ * after a restart (decision record 0019).
  *
  * @param from the sender
  * @param to the receiver

@@ -145,7 +145,7 @@ final class AdminContext {
                             + ", but the outcome is unknown: " + reply.reason()));
             return;
         }
-        long leader = server.leader();
+        long leader = server.visibleLeader();
         String message = "group " + group.groupId() + " did not " + action + ": " + reply.reason();
         if (reply.refusal() == Refusal.NOT_LEADER) {
             message += leader == 0 ? "; no leader is known" : "; the leader is member " + leader;

@@ -52,7 +52,7 @@ final class AdminRequests {
 
     void transferLeadership(long target, boolean mayForward, CompletableFuture<Void> done, long now) {
         Consumer<Reply> onEnded = reply -> reportChange(done, null, reply);
-        if (mayForward && !server.isLeader()) {
+        if (mayForward && !server.isVisibleLeader()) {
             Request request = context.newRequest(Kind.TRANSFER, target, Configuration.empty());
             startTask(new ForwardTask(context, request, done, onEnded, now), now);
         } else {
@@ -67,7 +67,7 @@ final class AdminRequests {
             CompletableFuture<Configuration> done,
             long now) {
         Consumer<Reply> onEnded = reply -> reportChange(done, reply.configuration(), reply);
-        if (mayForward && !server.isLeader()) {
+        if (mayForward && !server.isVisibleLeader()) {
             // The leader adds the incarnations, because this member's configuration may be out of date.
             Configuration configuration = Memberships.toConfiguration(target, Configuration.empty());
             Request request = context.newRequest(Kind.CHANGE, expectedVersion, configuration);
@@ -116,7 +116,7 @@ final class AdminRequests {
         List<JoinTask> superseded = joinTasks();
         tasks.removeAll(superseded);
         superseded.forEach(join -> join.abort(new NotAcceptedException(
-                Refusal.SUPERSEDED, server.leader(), "the join was ended by a call of leave()")));
+                Refusal.SUPERSEDED, server.visibleLeader(), "the join was ended by a call of leave()")));
         startTask(new LeaveTask(context, done, now), now);
     }
 
@@ -141,7 +141,7 @@ final class AdminRequests {
         if (tasks.size() >= MAX_TASKS) {
             task.abort(new NotAcceptedException(
                     Refusal.OVERLOADED,
-                    server.leader(),
+                    server.visibleLeader(),
                     MAX_TASKS + " membership requests are in flight: try again later"));
         } else {
             tasks.add(task);
@@ -167,7 +167,7 @@ final class AdminRequests {
             return true;
         }
         if (message instanceof LeaderQuestion question
-                && server.isLeader()
+                && server.isVisibleLeader()
                 && !server.configuration().contains(question.from())) {
             ByteBuffer reason = StandardCharsets.UTF_8.encode("member " + question.from() + " is not in the group");
             LeaderAnswer rejection = new LeaderAnswer(

@@ -4,6 +4,7 @@ import io.fairlead.raft.GroupStoppedException;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.RaftException.Effect;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
+import io.fairlead.raft.core.Terms;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
@@ -212,7 +213,7 @@ final class Applier<R> {
             restoreSnapshot(restore.snapshot());
         } else if (task instanceof ApplierTask.TakeSnapshot take) {
             applyBatch();
-            captureSnapshot(take.random());
+            captureSnapshot(take);
         } else if (task instanceof ApplierTask.QueryDurableIndex query) {
             durableIndex = stateMachine.durableIndex();
             query.result().accept(durableIndex);
@@ -392,7 +393,7 @@ final class Applier<R> {
         reports.onSnapshotRestored(snapshot);
     }
 
-    private void captureSnapshot(long random) {
+    private void captureSnapshot(ApplierTask.TakeSnapshot request) {
         // A snapshot must record the term and configuration at its last entry (§7). Both are unknown until the replay
         // reaches that entry, and a wrong term would break the receiver's AppendEntries consistency check.
         if (collectedIndex < applied.index()) {
@@ -401,12 +402,13 @@ final class Applier<R> {
             return;
         }
         SnapshotMeta draft = new SnapshotMeta(
-                snapshots.newSnapshotId(random, applied.index()),
+                snapshots.newSnapshotId(request.random(), applied.index()),
                 applied,
                 configuration.configuration(),
                 configuration.id().index(),
                 0,
-                0);
+                0,
+                Terms.upTo(request.committedTerms(), applied));
         try {
             reports.onSnapshotCaptured(draft, snapshots.capture(applied.index()));
         } catch (IOException e) {

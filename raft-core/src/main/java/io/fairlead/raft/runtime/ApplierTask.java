@@ -3,6 +3,7 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.RaftException;
 import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.TermStart;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -28,7 +29,7 @@ sealed interface ApplierTask {
     record Restore(SnapshotMeta snapshot) implements ApplierTask {}
 
     /** Captures the state machine's current state for a snapshot, whose ID is derived from {@code random}. */
-    record TakeSnapshot(long random) implements ApplierTask {}
+    record TakeSnapshot(long random, List<TermStart> committedTerms) implements ApplierTask {}
 
     /** Passes the state machine's current durable index to {@code result}. */
     record QueryDurableIndex(LongConsumer result) implements ApplierTask {}

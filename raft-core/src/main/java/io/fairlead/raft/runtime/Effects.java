@@ -204,7 +204,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
         addresses.start();
         published.publish(server.configuration());
         events.onStarted(
-                Role.valueOf(server.role()),
+                Role.valueOf(server.visibleRole()),
                 server.term(),
                 server.configuration(),
                 server.configurationEntryId().index(),
@@ -383,7 +383,7 @@ final class Effects<R> implements Outbox, Applier.Listener {
 
     @Override
     public void onProposalRejected(long source, long sequence, Refusal refusal) {
-        proposals.onRejected(source, sequence, refusal, server.leader());
+        proposals.onRejected(source, sequence, refusal, server.visibleLeader());
     }
 
     @Override

@@ -46,7 +46,7 @@ final class ForwardTask implements AdminTask {
             return context.version() >= result.version()
                     || !result.configuration().contains(context.self);
         }
-        long leader = context.server.leader();
+        long leader = context.server.visibleLeader();
         return leader != 0 && (leader == request.argument() || leader != forwarded.receiver());
     }
 

@@ -88,8 +88,8 @@ final class ForwardedRequest {
     }
 
     private @Nullable Reply followLeader(long now) {
-        if (receiver != server.leader()) {
-            receiver = server.leader();
+        if (receiver != server.visibleLeader()) {
+            receiver = server.visibleLeader();
             silentSinceNanos = now;
             nextSendNanos = now;
         }
@@ -110,7 +110,7 @@ final class ForwardedRequest {
     }
 
     private @Nullable Reply checkReceiverResponds(long now) {
-        boolean stillLeads = server.leader() == receiver && server.term() == firstToken.term();
+        boolean stillLeads = server.visibleLeader() == receiver && server.term() == firstToken.term();
         Duration limit = stillLeads ? context.config.requestTimeout() : context.replyTimeout();
         return now - silentSinceNanos >= limit.toNanos()
                 ? Reply.of(State.UNKNOWN, "member " + receiver + ", which was the leader, did not report the result")

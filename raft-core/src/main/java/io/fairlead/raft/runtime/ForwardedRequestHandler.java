@@ -46,7 +46,7 @@ final class ForwardedRequestHandler {
     /** Returns the reply to a request that must not start now, or null. */
     private @Nullable Reply replyWithoutStarting(long from, Request request) {
         boolean leaves = request.kind() == Kind.LEAVE;
-        if (!server.isLeader()) {
+        if (!server.isVisibleLeader()) {
             return referToLeader();
         }
         if (!server.isLeaderReady() || (leaves && request.argument() > server.commitIndex())) {
@@ -73,7 +73,7 @@ final class ForwardedRequestHandler {
     /** Names the leader, because a removed member does not know one that has joined since. */
     private Reply referToLeader() {
         Configuration leader = server.configuration()
-                .member(server.leader())
+                .member(server.visibleLeader())
                 .map(member -> Configuration.ofVoters(List.of(member)))
                 .orElse(Configuration.empty());
         return new Reply(

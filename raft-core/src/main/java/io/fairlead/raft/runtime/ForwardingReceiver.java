@@ -48,4 +48,9 @@ public class ForwardingReceiver implements Transport.Receiver {
     public CompletableFuture<byte[]> onCall(long groupId, long callerId, byte[] request) {
         return delegate.onCall(groupId, callerId, request);
     }
+
+    @Override
+    public void onDuplicateMember(String evidence) {
+        delegate.onDuplicateMember(evidence);
+    }
 }

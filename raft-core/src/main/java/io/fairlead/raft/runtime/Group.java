@@ -408,7 +408,7 @@ public final class Group<R> implements RaftGroup<R> {
         pendingReads.decrementAndGet();
         NotAcceptedException stale = new NotAcceptedException(
                 Refusal.NOT_LEADER,
-                server.leader(),
+                server.visibleLeader(),
                 "member " + memberId() + " of group " + groupId() + " has had no contact with the leader for longer"
                         + " than "
                         + bounded.maxStaleness());
@@ -433,7 +433,8 @@ public final class Group<R> implements RaftGroup<R> {
         }
         ByteBuffer copy = LeaderRequests.copyWithinSizeLimit(request);
         CompletableFuture<ByteBuffer> result = new GuardedFuture<>(loopGuard);
-        inbox.offerRequest(result, now -> effects.leaderRequests().sendRequest(copy, result, server.leader(), now));
+        inbox.offerRequest(
+                result, now -> effects.leaderRequests().sendRequest(copy, result, server.visibleLeader(), now));
         watchdog.watch(result, () -> new OutcomeUnknownException(describeBlockedThread("consensus")));
         if (loop.isHalted()) {
             result.completeExceptionally(stoppedException(Effect.UNKNOWN));

@@ -162,7 +162,7 @@ final class GroupLoop<R> {
         if (message instanceof ForwardProposals forwarded && server.isLeader()) {
             pendingRequests.addToBatch(forwarded);
         } else if (!adminRequests.tryHandleMessage(message, now)
-                && !leaderRequests.tryHandleMessage(message, server.isLeader(), now)) {
+                && !leaderRequests.tryHandleMessage(message, server.isVisibleLeader(), now)) {
             recordRoundTrip(message, now);
             server.onMessage(message, now);
         }
@@ -171,7 +171,7 @@ final class GroupLoop<R> {
     private void recordRoundTrip(RaftMessage message, long now) {
         if (message instanceof HeartbeatReply reply
                 && reply.sentAtNanos() != 0
-                && server.isLeader()
+                && server.isVisibleLeader()
                 && reply.term() == server.term()) {
             long elapsedNanos = now - reply.sentAtNanos();
             timeoutAdvisor.recordRoundTrip(reply.from(), elapsedNanos);
@@ -212,7 +212,7 @@ final class GroupLoop<R> {
      * its state machine may lack writes that earlier leaders committed (§8).
      */
     private void maybeAnnounceLeaderReady() {
-        if (!server.isLeaderReady() || announcedTerm == server.term()) {
+        if (!server.isLeaderReady() || !server.isVisibleLeader() || announcedTerm == server.term()) {
             return;
         }
         long term = server.term();
@@ -258,7 +258,7 @@ final class GroupLoop<R> {
     }
 
     private void continueShutdown(long now) {
-        boolean mustTransferLeadership = server.isLeader() && hasOtherVoter();
+        boolean mustTransferLeadership = server.isVisibleLeader() && hasOtherVoter();
         if (now >= stopAtNanos || (!mustTransferLeadership && pendingRequests.isEmpty())) {
             halt(null);
         } else if (!mustTransferLeadership) {

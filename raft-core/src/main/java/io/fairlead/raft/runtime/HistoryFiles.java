@@ -1,15 +1,19 @@
 package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.GroupStoppedException;
+import io.fairlead.raft.core.HistoryConflict;
+import io.fairlead.raft.message.TermStart;
 import io.fairlead.raft.spi.Disk;
 import io.fairlead.raft.storage.AtomicFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 
 /**
  * The files that record which history a member belongs to: {@code history} has its confirmed ID, as a {@code u64}, and
- * {@code conflict} the evidence that the rest of its group has another, in UTF-8. Both are {@link AtomicFile}s.
+ * {@code conflict} the evidence that the rest of its group has another, in UTF-8. {@code terms} has the
+ * {@linkplain TermStart#encode terms} of compacted entries. All are {@link AtomicFile}s.
  *
  * <p><b>Threads:</b> one at a time for each file.
  */
@@ -17,6 +21,9 @@ final class HistoryFiles {
     private static final int HISTORY_MAGIC = 0x464C4849; // "FLHI" in ASCII.
     private static final int CONFLICT_MAGIC = 0x464C434F; // "FLCO" in ASCII.
 
+    private static final int TERMS_MAGIC = 0x464C5445; // "FLTE" in ASCII.
+
+    private final AtomicFile terms;
     private final AtomicFile history;
     private final AtomicFile conflict;
     private final String directory;
@@ -26,6 +33,7 @@ final class HistoryFiles {
     HistoryFiles(Disk disk, String directory, long groupId, long memberId) {
         this.history = new AtomicFile(disk, directory, "history", HISTORY_MAGIC);
         this.conflict = new AtomicFile(disk, directory, "conflict", CONFLICT_MAGIC);
+        this.terms = new AtomicFile(disk, directory, "terms", TERMS_MAGIC);
         this.directory = directory;
         this.groupId = groupId;
         this.memberId = memberId;
@@ -42,6 +50,19 @@ final class HistoryFiles {
 
     void writeHistoryId(long historyId) throws IOException {
         history.write(ByteBuffer.allocate(Long.BYTES).putLong(0, historyId));
+    }
+
+    /** Returns the terms that were stored at the last compaction, or an empty list. */
+    List<TermStart> readTerms() throws IOException {
+        try {
+            return terms.read().map(TermStart::decode).orElse(List.of());
+        } catch (AtomicFile.CorruptFileException e) {
+            return List.of(); // The member works without them, and the next compaction replaces the file.
+        }
+    }
+
+    void writeTerms(List<TermStart> compacted) throws IOException {
+        terms.write(ByteBuffer.wrap(TermStart.encode(compacted)));
     }
 
     /** Makes this member the origin of a new history, whatever conflict it had with its former group. */
@@ -77,13 +98,19 @@ final class HistoryFiles {
     }
 
     private GroupStoppedException conflictException(String evidence) {
-        return stopBecause(
-                evidence,
-                "If the other members have the data that you need, move this member's data aside, including its"
-                        + " state machine's files, and start it empty with the current members, not as the only one."
-                        + " Writes that only this member has acknowledged are then lost. To keep its data instead,"
-                        + " stop the other members, and run a disaster recovery on this one. To start it"
-                        + " unchanged, delete " + directory + "/conflict in its data directory");
+        String restart = ". To start it unchanged, delete " + directory + "/conflict in its data directory";
+        if (evidence.startsWith(HistoryConflict.COPY)) {
+            return stopBecause(
+                    evidence, "To use the copy as a separate cluster, run a disaster recovery on it" + restart);
+        }
+        return GroupStoppedException.becauseOfHistoryConflict("history conflict: member " + Long.toHexString(memberId)
+                + " may have the only copy of acknowledged writes in group " + groupId
+                + ". To save them, copy its data directory and its state machine's files; a disaster recovery on the"
+                + " copy makes them readable. Cause: " + evidence
+                + ". Its files are kept"
+                + ". To continue with the other members' data, move this member's data aside, and start it empty with"
+                + " the current members, not as the only one. To continue with its data instead, stop the other"
+                + " members, and run a disaster recovery on this one" + restart);
     }
 
     /** Returns the reason for not using a state machine whose stored state may be from another history. */

@@ -2,6 +2,7 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftConfig;
+import io.fairlead.raft.core.HistoryConflict;
 import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.AppendEntries;
@@ -389,6 +390,15 @@ public final class Host implements Transport.Receiver {
         Group<?> group = groups.get(groupId);
         if (group != null && message instanceof ForwardProposals proposals) {
             group.onProposalsNotSent(proposals);
+        }
+    }
+
+    @Override
+    public void onDuplicateMember(String evidence) {
+        for (Group<?> group : groups.values()) {
+            if (group.status().lastIndex() > 0) { // An empty member may be waiting to replace the other process.
+                group.reportHistoryConflict(HistoryConflict.COPY + evidence);
+            }
         }
     }
 

@@ -45,7 +45,7 @@ final class JoinHandler {
             return;
         }
         Member joiner = request.configuration().members().get(0);
-        Reply reply = server.isLeader() ? replyWithoutChange(request, joiner, nodeGroups, now) : redirect();
+        Reply reply = server.isVisibleLeader() ? replyWithoutChange(request, joiner, nodeGroups, now) : redirect();
         if (reply != null) {
             replyTo.accept(reply);
             return;
@@ -74,7 +74,7 @@ final class JoinHandler {
 
     private Reply redirect() {
         String address = server.configuration()
-                .member(server.leader())
+                .member(server.visibleLeader())
                 .map(Member::address)
                 .orElse("");
         return Reply.notLeader(

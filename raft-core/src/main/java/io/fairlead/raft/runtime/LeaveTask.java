@@ -58,7 +58,7 @@ final class LeaveTask implements AdminTask {
 
     private boolean isLastVoter() {
         Configuration configuration = server.configuration();
-        return server.isLeader()
+        return server.isVisibleLeader()
                 && !server.isChangeInProgress()
                 && configuration.voters().size() == 1
                 && configuration.isVoter(context.self);

@@ -3,9 +3,11 @@ package io.fairlead.raft.runtime;
 import io.fairlead.raft.RaftConfig;
 import io.fairlead.raft.core.RaftServer;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
+import io.fairlead.raft.message.TermStart;
 import io.fairlead.raft.spi.LogStore;
 import io.fairlead.raft.spi.Worker;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +28,11 @@ final class LogCompactor {
     private final RetentionPolicy retention;
     private final LogStore entries;
     private final ConfigurationFile configurations;
+    private final HistoryFiles history;
     private final Worker background;
     private final LongConsumer compacted;
     private long writtenConfigurationIndex;
+    private List<TermStart> writtenTerms = List.of();
     private long lastTargetIndex;
     private boolean running;
     private boolean blockedByFollower;
@@ -45,6 +49,7 @@ final class LogCompactor {
             RaftConfig config,
             LogStore entries,
             ConfigurationFile configurations,
+            HistoryFiles history,
             long writtenConfiguration,
             Worker background,
             LongConsumer compacted) {
@@ -54,6 +59,7 @@ final class LogCompactor {
         this.entries = entries;
         this.configurations = configurations;
         this.writtenConfigurationIndex = writtenConfiguration;
+        this.history = history;
         this.background = background;
         this.compacted = compacted;
     }
@@ -78,15 +84,17 @@ final class LogCompactor {
         }
         ConfigurationAt configuration = server.configurationAt(target);
         running = true;
-        background.execute(() -> compact(target, configuration));
+        List<TermStart> terms = server.committedTerms(target);
+        background.execute(() -> compact(target, configuration, terms));
         lastTargetIndex = target;
     }
 
-    private void compact(long target, ConfigurationAt configuration) {
+    private void compact(long target, ConfigurationAt configuration, List<TermStart> terms) {
         try {
             // Save the configuration before deleting its entry (§7). Otherwise a restart would restore an older
             // configuration, and count majorities among the wrong members.
             saveConfiguration(configuration, target);
+            saveTerms(terms);
             entries.compact(target + 1);
             log.debug("log compacted: group={} index={}", groupId, target);
         } catch (IOException e) {
@@ -97,6 +105,19 @@ final class LogCompactor {
         compacted.accept(entries.firstIndex());
     }
 
+    /** A failure does not stop the compaction, which may be what frees a full disk. */
+    private void saveTerms(List<TermStart> terms) {
+        try {
+            if (!terms.equals(writtenTerms)) {
+                history.writeTerms(terms);
+                writtenTerms = terms;
+            }
+        } catch (IOException e) {
+            failures.count(e);
+            log.warn("could not save the terms of compacted entries: group={}", groupId, e);
+        }
+    }
+
     private void saveConfiguration(ConfigurationAt configuration, long target) throws IOException {
         if (configuration.id().index() > writtenConfigurationIndex
                 && configuration.id().index() <= target) {
@@ -105,13 +126,15 @@ final class LogCompactor {
         }
     }
 
-    /** Saves the configuration that an installed snapshot brought, because a start may ignore a snapshot without contents. */
+    /** Saves the configuration and terms that an installed snapshot brought, because a start may ignore a snapshot without contents. */
     void saveConfigurationAtLogStart(RaftServer server) {
         long index = server.firstIndex() - 1;
         ConfigurationAt configuration = server.configurationAt(index);
+        List<TermStart> terms = server.committedTerms(index);
         background.execute(() -> {
             try {
                 saveConfiguration(configuration, index);
+                saveTerms(terms);
             } catch (IOException e) {
                 failures.count(e);
                 log.warn("could not save the configuration: group={} index={}", groupId, index, e);

@@ -145,8 +145,8 @@ final class PendingRequests<R> {
             Function<Refusal, String> describeRefusal =
                     refusal -> RefusalMessages.describe(refusal, server, diagnostics, now);
             long due = now + leaderlessTimeoutReductionNanos(now);
-            proposals.expireProposals(server.leader(), due, describeRefusal);
-            reads.expireReads(server.leader(), due, describeRefusal);
+            proposals.expireProposals(server.visibleLeader(), due, describeRefusal);
+            reads.expireReads(server.visibleLeader(), due, describeRefusal);
             leaderRequests.expireRequests(now);
         }
     }

@@ -83,7 +83,7 @@ final class ProposalTracker<R> {
     private void submit(Proposal<R> proposal, RaftServer server, long now) {
         if (isCancelled(proposal)) {
             if (pending.remove(proposal.sequence) != null) {
-                failProposal(proposal, notAcceptedException(proposal.lastRefusal, server.leader()));
+                failProposal(proposal, notAcceptedException(proposal.lastRefusal, server.visibleLeader()));
             }
             return;
         }

@@ -45,7 +45,7 @@ final class PublishedState {
     void publish(RaftServer server) {
         publishHistoryTag(server.historyTag());
         RaftStatus last = status.getPlain();
-        String name = server.role();
+        String name = server.visibleRole();
         if (!name.equals(roleName)) {
             roleName = name;
             role = Role.valueOf(name);
@@ -56,7 +56,7 @@ final class PublishedState {
                 && last.lastIndex() == server.lastIndex()
                 && last.durableIndex() == server.durableIndex()
                 && last.term() == server.term()
-                && last.leader() == server.leader()
+                && last.leader() == server.visibleLeader()
                 && last.firstIndex() == server.firstIndex()
                 && last.repairState() == server.repairState()
                 && last.configurationIndex() == configurationIndex) {
@@ -65,7 +65,7 @@ final class PublishedState {
         status.setRelease(new RaftStatus(
                 role,
                 server.term(),
-                server.leader(),
+                server.visibleLeader(),
                 server.firstIndex(),
                 server.lastIndex(),
                 server.durableIndex(),

@@ -5,11 +5,9 @@ import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.core.HistoryTag;
 import io.fairlead.raft.core.RestoredState;
 import io.fairlead.raft.core.RestoredState.ConfigurationAt;
-import io.fairlead.raft.core.TermLeader;
 import io.fairlead.raft.core.UnknownMemberMessage;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.Configuration.Sessions;
-import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.HardState;
 import io.fairlead.raft.message.RepairState;
@@ -166,21 +164,13 @@ record Recovery(
                                 historyId,
                                 disk.historyId() != 0,
                                 HistoryTag.newHistoryId(context.random().nextId()),
-                                readLastLeader(context.log(), log))),
+                                TermRecovery.read(context, log, snapshot),
+                                !fresh)),
                 appliedId,
                 replayedFrom,
                 appliedConfiguration,
                 written.map(at -> at.id().index()).orElse(0L),
                 found);
-    }
-
-    private static TermLeader readLastLeader(LogStore entries, Recovered log) throws IOException {
-        if (log.terms().isEmpty() || log.corruption() != null) {
-            return TermLeader.UNKNOWN;
-        }
-        long first = log.terms().get(log.terms().size() - 1).index();
-        List<Entry> found = first > log.beforeFirst().index() ? entries.read(first, first + 1, 1) : List.of();
-        return found.isEmpty() ? TermLeader.UNKNOWN : TermLeader.of(found.get(0), TermLeader.UNKNOWN);
     }
 
     /**
@@ -196,7 +186,9 @@ record Recovery(
             DataLossDetector lossDetector)
             throws IOException {
         Recovered log = recovered;
-        if (snapshot != null && !logCoversEntry(log, snapshot.lastIncluded())) {
+        if (snapshot != null
+                && (!logCoversEntry(log, snapshot.lastIncluded())
+                        || TermRecovery.hasOtherLeader(entries, log, snapshot))) {
             log = resetLog(entries, snapshot.lastIncluded(), withTermAtLeast(log.hardState(), snapshot.lastIncluded()));
         }
         // Corruption at the start of the log may have destroyed the stored term.

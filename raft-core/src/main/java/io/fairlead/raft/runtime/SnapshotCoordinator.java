@@ -81,8 +81,8 @@ final class SnapshotCoordinator implements Snapshotter.Listener, SnapshotFetcher
                         context.stateSnapshots()::appliedBytes,
                         context.stateMachine().durableIndex()),
                 transfers,
-                context.random(),
-                applier,
+                () -> applier.accept(new ApplierTask.TakeSnapshot(
+                        context.random().nextId(), core.get().committedTerms(Long.MAX_VALUE))),
                 workers.snapshots(),
                 workers.notifier(),
                 host.clock(),

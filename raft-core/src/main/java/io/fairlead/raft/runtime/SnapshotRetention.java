@@ -61,6 +61,7 @@ final class SnapshotRetention {
                 context.host().config(),
                 context.log(),
                 context.configurationFile(),
+                context.historyFiles(),
                 recovery.writtenConfigurationIndex(),
                 context.workers().background(),
                 first -> inbox.offer(now -> onCompacted(first, now)));

@@ -2,7 +2,6 @@ package io.fairlead.raft.runtime;
 
 import io.fairlead.raft.NotAcceptedException;
 import io.fairlead.raft.RaftException;
-import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.Refusal;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.spi.Clock;
@@ -13,7 +12,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,8 +32,7 @@ final class Snapshotter {
     private final SnapshotStore store;
     private final SnapshotSchedule schedule;
     private final SnapshotTransfers transfers;
-    private final SplitMix ids;
-    private final Consumer<ApplierTask> applier;
+    private final Runnable requestCapture;
     private final Worker writer;
     private final Worker notifier;
     private final Clock clock;
@@ -74,8 +71,7 @@ final class Snapshotter {
             RecoveredSnapshot recovered,
             SnapshotSchedule schedule,
             SnapshotTransfers transfers,
-            SplitMix ids,
-            Consumer<ApplierTask> applier,
+            Runnable requestCapture,
             Worker writer,
             Worker notifier,
             Clock clock,
@@ -85,8 +81,7 @@ final class Snapshotter {
         this.store = store;
         this.schedule = schedule;
         this.transfers = transfers;
-        this.ids = ids;
-        this.applier = applier;
+        this.requestCapture = requestCapture;
         this.writer = writer;
         this.notifier = notifier;
         this.clock = clock;
@@ -181,7 +176,7 @@ final class Snapshotter {
     private void takeSnapshot(long appliedIndex) {
         inProgress = true;
         schedule.restartAt(appliedIndex);
-        applier.accept(new ApplierTask.TakeSnapshot(ids.nextId()));
+        requestCapture.run();
     }
 
     /**

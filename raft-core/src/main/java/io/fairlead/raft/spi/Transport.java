@@ -174,6 +174,14 @@ public interface Transport extends AutoCloseable {
         default void onClosed() {}
 
         /**
+         * Called when a peer keeps rejecting this process because another one runs as the same member. Groups that have
+         * data then stop with a history conflict. A transport does not have to report this.
+         *
+         * @param evidence a human-readable description of the rejection
+         */
+        default void onDuplicateMember(String evidence) {}
+
+        /**
          * Called when a request from {@link Transport#call} has arrived. The transport limits the number of calls in
          * progress.
          *

@@ -342,7 +342,8 @@ public final class SnapshotDirectory implements SnapshotStore {
                     writtenBytes + movedBytes,
                     archiveChecksum == null
                             ? computeFileChecksum(file, writtenBytes)
-                            : (int) archiveChecksum.getValue());
+                            : (int) archiveChecksum.getValue(),
+                    meta.terms());
             publishWithMetadata(finalMeta, file::sync);
             return finalMeta;
         }

@@ -66,7 +66,8 @@ class GroupDiagnosticsTest {
     @Test
     void diagnostics_explain_why_a_member_cannot_campaign() {
         ScriptedCluster cluster = ScriptedCluster.of("1:\n2 priority=0:\n3 learner:\n4 outside:");
-        assertThat(diagnosticsOf(cluster, 2)).contains("this member has priority 0 and does not start elections");
+        assertThat(diagnosticsOf(cluster, 2))
+                .contains("this member has priority 0, and starts an election only if no other voter wins one");
         assertThat(diagnosticsOf(cluster, 3)).anyMatch(line -> line.contains("is not one of the voters [1, 2]"));
         assertThat(diagnosticsOf(cluster, 4)).anyMatch(line -> line.contains("waiting to be added"));
     }

@@ -140,7 +140,7 @@ class LogCacheTest {
         ReplicatedLog log = logWithAppliedEntries(50);
         log.append(newEntry(2, 51));
         log.onWriteSubmitted(2, 2);
-        log.resetToSnapshot(new EntryId(7, 300));
+        log.resetToSnapshot(new EntryId(7, 300), List.of());
         assertThat(log.lastEntryId()).isEqualTo(new EntryId(7, 300));
         assertThat(log.termAt(51)).isEqualTo(TermIndex.UNKNOWN);
         assertThat(log.tail().firstIndex()).isEqualTo(301);

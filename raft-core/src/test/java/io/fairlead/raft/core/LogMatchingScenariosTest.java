@@ -74,9 +74,9 @@ class LogMatchingScenariosTest {
         assertThat(cluster.sentMessages(AppendEntriesReply.class))
                 .as("a deposed leader gets no acknowledgment")
                 .isEmpty();
-        assertThatThrownBy(() ->
-                        cluster.raftServer(1).onMessage(appendRequest(3, new EntryId(1, 1), 2, 3), cluster.now()))
-                .isInstanceOf(HistoryConflict.class);
+        cluster.deliver(appendRequest(3, new EntryId(1, 1), 2, 3)).runUntilIdle();
+        assertThat(cluster.sentMessages(AppendEntriesReply.class)).isEmpty();
+        assertThat(cluster.raftServer(1).leader()).isZero();
         assertThat(cluster.formatLog(1)).isEqualTo("1 2 |");
         assertThatThrownBy(() -> cluster.raftServer(1).log.truncateFrom(2)).isInstanceOf(InvariantViolation.class);
     }

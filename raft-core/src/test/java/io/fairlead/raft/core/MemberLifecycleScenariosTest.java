@@ -10,6 +10,7 @@ import io.fairlead.raft.message.Heartbeat;
 import io.fairlead.raft.message.InstallSnapshot;
 import io.fairlead.raft.message.RequestPreVote;
 import io.fairlead.raft.message.SnapshotMeta;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests heartbeat timing, restarts, process pauses, slow disks and slow state machines. */
@@ -187,15 +188,20 @@ class MemberLifecycleScenariosTest {
         ScriptedCluster cluster = ScriptedCluster.of("1 term=2: 1 2 |\n2 term=2:");
         SnapshotMeta wrong =
                 new SnapshotMeta(1, new EntryId(1, 2), cluster.raftServer(1).configuration(), 0, 0, 0);
-        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new InstallSnapshot(2, 1, 2, wrong), cluster.now()))
+        cluster.deliver(new InstallSnapshot(2, 1, 2, wrong)).deliver(new Heartbeat(2, 1, 2, 0, 0, 1));
+        Heartbeat later = new Heartbeat(2, 1, 2, 0, 0, 7 * ScriptedCluster.TIMEOUT);
+        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(later, cluster.now()))
                 .isInstanceOf(HistoryConflict.class);
     }
 
     @Test
-    void two_leaders_of_one_term_stop_the_member() {
-        ScriptedCluster cluster = ScriptedCluster.withLeader(3);
-        assertThatThrownBy(() -> cluster.raftServer(1).onMessage(new Heartbeat(2, 1, 1, 0, 0, 1), cluster.now()))
-                .hasMessageContaining("both lead in term 1");
+    void second_leader_of_a_term_does_not_disturb_a_working_group() {
+        ScriptedCluster cluster = ScriptedCluster.withLeader(3).clearSentMessages();
+        for (long member : List.of(1L, 3L)) {
+            cluster.deliver(new Heartbeat(2, member, 1, 0, 0, cluster.now() + 1));
+            assertThat(cluster.raftServer(member).leader()).isEqualTo(1);
+        }
+        assertThat(cluster.sent).isEmpty();
     }
 
     @Test

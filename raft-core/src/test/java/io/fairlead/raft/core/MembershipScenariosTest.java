@@ -558,6 +558,7 @@ class MembershipScenariosTest {
                 .crash(3)
                 .crash(1);
 
+        cluster.expireTimer(2); // A member with unapplied entries lets the others campaign first.
         cluster.expireTimer(2).runUntilIdle();
         assertThat(cluster.role(2))
                 .as("member 2 also needs the vote of member 1")

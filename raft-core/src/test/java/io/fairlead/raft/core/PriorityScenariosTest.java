@@ -40,13 +40,13 @@ class PriorityScenariosTest {
     }
 
     @Test
-    void member_with_priority_zero_never_requests_votes() {
+    void member_with_priority_zero_leaves_the_first_elections_to_the_others() {
         ScriptedCluster cluster = ScriptedCluster.of("1 priority=0:\n2:\n3:")
-                .advanceClock(10 * ScriptedCluster.TIMEOUT)
+                .advanceClock(4 * ScriptedCluster.TIMEOUT)
                 .tick(1);
         cluster.deliver(new TimeoutNow(2, 1, 0)).runUntilIdle();
         assertThat(cluster.sent).isEmpty();
-        assertThat(cluster.raftServer(1).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(nanosUntilTimeout(cluster, 1)).isBetween(ScriptedCluster.TIMEOUT, 2 * ScriptedCluster.TIMEOUT);
     }
 
     @Test
@@ -95,7 +95,7 @@ class PriorityScenariosTest {
     }
 
     @Test
-    void member_with_priority_zero_never_becomes_leader() {
+    void member_with_priority_zero_does_not_lead_if_another_can() {
         for (long dead = 2; dead <= 3; dead++) {
             ScriptedCluster cluster =
                     ScriptedCluster.of("1 priority=0:\n2:\n3:").crash(dead);
@@ -138,7 +138,7 @@ class PriorityScenariosTest {
         cluster.changeMembership(1, 7, withPriorityZero).runUntilIdle();
 
         assertThat(cluster.raftServer(2).configuration()).isEqualTo(withPriorityZero);
-        assertThat(cluster.raftServer(2).nextDeadlineNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(nanosUntilTimeout(cluster, 2)).isGreaterThanOrEqualTo(5 * ScriptedCluster.TIMEOUT);
     }
 
     /** Each transfer attempt blocks proposals for up to an election timeout. */

@@ -143,6 +143,7 @@ final class ScriptedCluster {
 
     /** Advances the clock to one member's next deadline, and ticks only that member. */
     ScriptedCluster expireTimer(long id) {
+        while (!member(id).applyPaused && member(id).completeNextApplyBatch()) {}
         now = Math.max(now, raftServer(id).nextDeadlineNanos());
         return tick(id);
     }

@@ -424,7 +424,9 @@ class SnapshotScenariosTest {
 
         cluster.restart(3).runFor(ScriptedCluster.TIMEOUT);
 
-        assertThat(cluster.member(3).installs).containsExactly(cluster.member(1).snapshot);
+        assertThat(cluster.member(3).installs)
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("terms")
+                .containsExactly(cluster.member(1).snapshot);
     }
 
     /** Returns a cluster in which member 1 has one entry, and is installing a snapshot from member 2. */

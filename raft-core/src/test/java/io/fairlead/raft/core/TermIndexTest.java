@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Compares {@link TermIndex} with a plain list that holds the term of every entry. */
 class TermIndexTest {
     private final SplitMix random = new SplitMix(3);
-    private final TermIndex terms = new TermIndex(EntryId.ZERO, List.of());
+    private final TermIndex terms = new TermIndex(EntryId.ZERO, List.of(), List.of());
 
     /** The expected term of each entry, starting at index {@link #first}. */
     private final List<Long> expected = new ArrayList<>(List.of(0L));
@@ -36,7 +36,7 @@ class TermIndexTest {
 
     private void appendRandomEntry() {
         long term = expected.get(expected.size() - 1) + random.nextBelow(3);
-        terms.append(first + expected.size(), term);
+        terms.append(first + expected.size(), term, 0);
         expected.add(term);
     }
 
@@ -56,7 +56,7 @@ class TermIndexTest {
     private void resetToLaterSnapshot() {
         long term = expected.get(expected.size() - 1) + 1;
         first += expected.size() + 10;
-        terms.reset(new EntryId(term, first));
+        terms.reset(new EntryId(term, first), List.of());
         expected.clear();
         expected.add(term);
     }

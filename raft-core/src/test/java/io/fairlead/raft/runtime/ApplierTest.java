@@ -124,14 +124,14 @@ class ApplierTest {
     void snapshot_after_a_replay_has_the_term_of_its_last_entry() {
         givenStateMachineAppliedUpTo(3);
 
-        runApplierTasks(newApplyTask(1, 3), new ApplierTask.TakeSnapshot(7));
+        runApplierTasks(newApplyTask(1, 3), new ApplierTask.TakeSnapshot(7, List.of()));
 
         assertThat(reports).containsExactly("frozen " + new EntryId(1, 3));
     }
 
     @Test
     void snapshot_contains_the_entries_before_its_request_and_none_after_it() {
-        runApplierTasks(newApplyTask(1, 2), new ApplierTask.TakeSnapshot(7), newApplyTask(3, 3));
+        runApplierTasks(newApplyTask(1, 2), new ApplierTask.TakeSnapshot(7, List.of()), newApplyTask(3, 3));
 
         assertThat(reports).containsExactly("applied 2", "frozen " + new EntryId(1, 2), "applied 3");
     }

@@ -72,6 +72,9 @@ class ForwardedRequestTest {
         cluster.awaitResult(group(1).transferLeadership(3));
         cluster.node(1).restart();
         cluster.awaitResult(group(3).transferLeadership(1));
+        for (int i = 0; i < 5; i++) { // The restarted leader's tokens must overtake the one that the sender has.
+            cluster.awaitResult(group(1).changeMembership(cluster.initial, -1));
+        }
         cluster.heal();
 
         assertThat(cluster.awaitFailure(changed)).isInstanceOf(OutcomeUnknownException.class);

@@ -33,6 +33,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests operators' mistakes with disks, on real files and in virtual time. */
@@ -40,7 +41,8 @@ class HistoryTest {
     private static final Membership ALONE = Membership.at("member-1");
     private static final Duration LONG_ENOUGH = Duration.ofSeconds(6);
 
-    private final SteppedCluster cluster = new SteppedCluster(3, settings -> settings.segmentBytes(4096));
+    private final SteppedCluster cluster =
+            new SteppedCluster(3, settings -> settings.segmentBytes(4096).retainedEntries(10));
     private final Random random = new Random(1);
     private final Replica first = new Replica();
     private final Replica second = new Replica();
@@ -193,8 +195,74 @@ class HistoryTest {
         assertThat(leader.words.text).isEqualTo("a b");
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3, 4, 5, 6})
+    void reachable_member_with_the_only_copy_of_a_write_is_elected(int seed) throws IOException {
+        random.setSeed(seed);
+        startThree();
+        Replica intact = leader();
+        List<Replica> others = followers();
+        Image old = others.get(0).takeImage();
+        others.get(1).stop();
+        intact.write("b");
+        stopAll();
+        others.get(0).rollBack(old);
+        intact.words = new Words(true); // Nothing on its disk shows that the write was committed.
+
+        others.forEach(Replica::start);
+        cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT.dividedBy(2));
+        intact.start();
+
+        assertThat(all).extracting(Replica::read).containsOnly("a b");
+    }
+
     @Test
-    void member_whose_term_a_rolled_back_voter_has_given_to_a_second_leader_stops() throws IOException {
+    void start_without_one_member_takes_at_most_one_more_election_timeout() {
+        startThree();
+        for (int start = 0; start < 10; start++) {
+            stopAll();
+            first.start();
+            second.start();
+            cluster.advanceTime(SteppedCluster.ELECTION_TIMEOUT.multipliedBy(3));
+            assertThat(all).anyMatch(Replica::isLeader);
+        }
+    }
+
+    @Test
+    void forked_member_with_a_higher_term_does_not_stop_the_majority() throws IOException {
+        startThree();
+        stopAll();
+        Image old = second.takeImage();
+        for (int term = 0; term < 4; term++) {
+            first.start();
+            second.start();
+            first.write("b");
+            stopAll();
+        }
+        second.rollBack(old);
+        second.start();
+        third.start();
+        third.write("c");
+        assertThat(second.read()).isEqualTo("a c");
+        stopAll();
+
+        all.forEach(Replica::start);
+
+        first.awaitConflict();
+        assertThat(third.read()).isEqualTo("a c");
+    }
+
+    /** What happens after a term got its second leader, before the member with the first one's entries returns. */
+    enum Afterwards {
+        NOTHING,
+        NEW_TERM,
+        COMPACTION
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void member_whose_term_a_rolled_back_voter_has_given_to_a_second_leader_stops(Afterwards afterwards)
+            throws IOException {
         startThree();
         stopAll();
         Image old = second.takeImage();
@@ -209,9 +277,28 @@ class HistoryTest {
         second.start();
         third.write("c");
         assertThat(third.group().status().term()).isEqualTo(term);
+        if (afterwards == Afterwards.COMPACTION) {
+            for (int i = 0; i < 30; i++) {
+                third.write(" ".repeat(1000));
+            }
+            cluster.awaitResult(second.group().takeSnapshot());
+            cluster.awaitResult(third.group().takeSnapshot());
+            cluster.advanceTimeUntil(
+                    "the compaction", () -> third.group().status().firstIndex() > 10);
+        }
+        if (afterwards != Afterwards.NOTHING) {
+            stopAll();
+            second.start();
+            third.start();
+            third.write("");
+        }
+
         first.start();
 
         first.awaitConflict();
+        assertThat(first.group().status().stopCause())
+                .hasMessageStartingWith("history conflict: member 1 may have the only copy of acknowledged writes");
+        assertThat(first.words.text).isEqualTo("a b");
         assertThat(third.read()).isEqualTo("a c");
     }
 

@@ -3,7 +3,6 @@ package io.fairlead.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.RaftConfig;
-import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Member;
@@ -25,8 +24,7 @@ class ObsoleteSnapshotsTest {
             new RecoveredSnapshot(null, false),
             new SnapshotSchedule(RaftConfig.builder().build(), false, () -> 0, 0),
             new SnapshotTransfers(),
-            new SplitMix(1),
-            task -> {},
+            () -> {},
             slowWriter,
             slowWriter,
             slowWriter,

@@ -3,7 +3,6 @@ package io.fairlead.raft.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fairlead.raft.RaftConfig;
-import io.fairlead.raft.core.SplitMix;
 import io.fairlead.raft.message.SnapshotMeta;
 import java.util.ArrayList;
 import java.util.List;
@@ -98,8 +97,7 @@ class SnapshotRequestTest {
                 new RecoveredSnapshot(null, false),
                 new SnapshotSchedule(RaftConfig.builder().build(), false, () -> 0, 0),
                 new SnapshotTransfers(),
-                new SplitMix(1),
-                tasks::add,
+                () -> tasks.add(new ApplierTask.TakeSnapshot(1, List.of())),
                 cluster.time,
                 cluster.time,
                 cluster.time,

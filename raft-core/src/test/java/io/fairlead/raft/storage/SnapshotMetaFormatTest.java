@@ -7,6 +7,7 @@ import io.fairlead.raft.message.Configuration;
 import io.fairlead.raft.message.EntryId;
 import io.fairlead.raft.message.Member;
 import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.TermStart;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -15,7 +16,13 @@ import org.junit.jupiter.api.Test;
 /** Tests that snapshot metadata round-trips, and that corrupt metadata is rejected. */
 class SnapshotMetaFormatTest {
     private final SnapshotMeta meta = new SnapshotMeta(
-            1, new EntryId(2, 3), Configuration.ofVoters(List.of(Member.of(4, "a"), Member.of(5, "b"))), 6, 7, 8);
+            1,
+            new EntryId(2, 3),
+            Configuration.ofVoters(List.of(Member.of(4, "a"), Member.of(5, "b"))),
+            6,
+            7,
+            8,
+            List.of(new TermStart(1, 1, -9), new TermStart(2, 3, 10)));
 
     @Test
     void metadata_round_trips() {

@@ -21,7 +21,8 @@ final class OutboundMessage {
     private static final int FIELDS_BYTES = 122;
 
     private static final int BYTES_PER_MEMBER = 320;
-    private static final int BYTES_PER_PART = 81;
+    private static final int BYTES_PER_PART = 92;
+    private static final int BYTES_PER_TERM = 26;
 
     final Link link;
     final long groupId;
@@ -46,7 +47,9 @@ final class OutboundMessage {
      */
     static int estimateEncodedSize(RaftMessage message) {
         if (message instanceof AppendEntries append) {
-            return FIELDS_BYTES + estimateEncodedSize(append.entries());
+            return FIELDS_BYTES
+                    + estimateEncodedSize(append.entries())
+                    + BYTES_PER_TERM * append.terms().size();
         }
         if (message instanceof ForwardProposals forward) {
             return FIELDS_BYTES + estimateEncodedSize(forward.proposals());
@@ -67,10 +70,14 @@ final class OutboundMessage {
             return FIELDS_BYTES + BYTES_PER_PART * bundle.parts().size();
         }
         if (message instanceof InstallSnapshot install) {
-            return FIELDS_BYTES + estimateEncodedSize(install.snapshot().configuration());
+            return FIELDS_BYTES
+                    + estimateEncodedSize(install.snapshot().configuration())
+                    + BYTES_PER_TERM * install.snapshot().terms().size();
         }
         if (message instanceof RollCallReply reply) {
-            return FIELDS_BYTES + estimateEncodedSize(reply.configuration());
+            return FIELDS_BYTES
+                    + estimateEncodedSize(reply.configuration())
+                    + BYTES_PER_TERM * reply.terms().size();
         }
         return FIELDS_BYTES;
     }

@@ -27,6 +27,9 @@ final class Peer {
     private static final long WARN_AFTER_NANOS = 1_000_000_000L;
     private static final int MAX_PREVIOUS_ADDRESSES = 3;
 
+    /** How long another process may have this member's ID, for example while it shuts down. */
+    private static final long DUPLICATE_AFTER_NANOS = 1_000_000_000L;
+
     private final TransportContext context;
     private final long memberId;
     private final EventLoop loop;
@@ -44,6 +47,7 @@ final class Peer {
     private long failingSinceNanos;
     private int failures;
     private boolean warned;
+    private OptionalLong idInUseSinceNanos = OptionalLong.empty();
     private volatile String handshakeError = "";
     /** The ID of the process that the entries lane is connected to. */
     private volatile OptionalLong connectedProcess = OptionalLong.empty();
@@ -175,6 +179,7 @@ final class Peer {
 
     /** Returns why a handshake response cannot be used, after counting and logging it. */
     Optional<String> checkReply(Address address, HelloReply reply) {
+        reportIfDuplicate(reply);
         Optional<String> problem = findProblem(reply);
         String logKey = "refused by " + memberId;
         if (problem.isEmpty()) {
@@ -191,6 +196,18 @@ final class Peer {
                     problem.get());
         }
         return problem;
+    }
+
+    /** The peer gives this refusal only after another process has responded at this member's configured address. */
+    private void reportIfDuplicate(HelloReply reply) {
+        long now = System.nanoTime();
+        if (reply.refusal() != HandshakeRefusal.BAD_SENDER) {
+            idInUseSinceNanos = OptionalLong.empty();
+        } else if (idInUseSinceNanos.isEmpty()) {
+            idInUseSinceNanos = OptionalLong.of(now);
+        } else if (now - idInUseSinceNanos.getAsLong() >= DUPLICATE_AFTER_NANOS) {
+            context.receiver().onDuplicateMember(reply.reason());
+        }
     }
 
     private Optional<String> findProblem(HelloReply reply) {

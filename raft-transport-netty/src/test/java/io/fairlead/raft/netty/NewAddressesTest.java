@@ -13,10 +13,12 @@ import io.fairlead.raft.InvalidConfigException;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.RaftGroup;
 import io.fairlead.raft.RaftNode;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -29,9 +31,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class NewAddressesTest {
     private LoopbackCluster cluster;
     private String[] addresses;
+    private Path home;
 
     @BeforeEach
     void createCluster(@TempDir Path directory) throws Exception {
+        home = directory;
         cluster = new LoopbackCluster(directory);
         addresses = freeAddresses(6);
     }
@@ -125,6 +129,34 @@ class NewAddressesTest {
 
         assertThat(await(group.explain())).noneMatch(finding -> finding.contains("addresses"));
         assertThat(Membership.of(group.configuration())).isEqualTo(at("2"));
+    }
+
+    @Test
+    @Tag("extended")
+    void copy_of_a_running_member_stops_and_a_moved_member_returns(@TempDir Path copy) throws Exception {
+        writeOnceAndStop(at("01"));
+        Path original = home.resolve("member-2");
+        try (Stream<Path> files = Files.walk(original)) {
+            for (Path file : files.skip(1).toList()) {
+                Files.copy(file, copy.resolve(original.relativize(file)));
+            }
+        }
+        RaftGroup<Long> production = cluster.start(at("01"), builder -> builder).get(1);
+        await(increment(production));
+
+        RaftNode node = cluster.createNode(network(2, addresses[2]), builder -> builder.dataDirectory(copy));
+        RaftGroup<Long> staging = node.openGroup(Membership.of(), new Counter());
+        node.start();
+
+        assertThatThrownBy(() -> await(staging.stopped()))
+                .hasMessageContainingAll("copy of a running member", addresses[1]);
+        assertThatThrownBy(() -> node.openGroup(Membership.of(), new Counter()))
+                .hasMessageContaining("copy of a running member");
+        assertThat(await(increment(production))).isEqualTo(3);
+
+        cluster.stopAll();
+        assertThat(await(increment(cluster.start(at("03"), builder -> builder).get(1))))
+                .isEqualTo(4);
     }
 
     @Test

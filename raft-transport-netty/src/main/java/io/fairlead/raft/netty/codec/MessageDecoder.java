@@ -33,6 +33,7 @@ import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.SnapshotChunk;
 import io.fairlead.raft.message.SnapshotMeta;
 import io.fairlead.raft.message.Standing;
+import io.fairlead.raft.message.TermStart;
 import io.fairlead.raft.message.TimeoutNow;
 import io.fairlead.raft.netty.codec.FieldReader.Schema;
 import java.nio.ByteBuffer;
@@ -54,7 +55,8 @@ public final class MessageDecoder {
     private static final Refusal[] REFUSALS = Refusal.values();
     private static final Standing[] STANDINGS = Standing.values();
     private static final InstallSnapshotReply.Status[] STATUSES = InstallSnapshotReply.Status.values();
-    private static final Schema SNAPSHOT_META = new Schema(FIXED64, VARINT, VARINT, BYTES, VARINT, VARINT, FIXED32);
+    private static final Schema SNAPSHOT_META =
+            new Schema(FIXED64, VARINT, VARINT, BYTES, VARINT, VARINT, FIXED32, BYTES);
     private static final Schema FRAME;
     private static final Schema BUNDLE_PART = new Schema(VARINT, BYTES, BYTES, FIXED64);
     private static final Schema[] SCHEMAS = new Schema[Wire.FRAME_FIELDS + 1];
@@ -65,11 +67,12 @@ public final class MessageDecoder {
         frame[Wire.GROUP - 1] = VARINT;
         frame[Wire.HISTORY_TAG - 1] = FIXED64;
         FRAME = new Schema(frame);
-        SCHEMAS[Wire.APPEND_ENTRIES] = new Schema(VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, BYTES);
+        SCHEMAS[Wire.APPEND_ENTRIES] =
+                new Schema(VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, BYTES, BYTES);
         SCHEMAS[Wire.APPEND_ENTRIES_REPLY] =
                 new Schema(VARINT, VARINT, VARINT, VARINT, VARINT, VARINT, FIXED64, VARINT, VARINT);
-        SCHEMAS[Wire.HEARTBEAT] = new Schema(VARINT, VARINT, VARINT, FIXED64, FIXED64);
-        SCHEMAS[Wire.HEARTBEAT_REPLY] = new Schema(VARINT, VARINT, FIXED64, VARINT, VARINT, VARINT);
+        SCHEMAS[Wire.HEARTBEAT] = new Schema(VARINT, VARINT, VARINT, FIXED64, FIXED64, FIXED64);
+        SCHEMAS[Wire.HEARTBEAT_REPLY] = new Schema(VARINT, VARINT, FIXED64, VARINT, VARINT, VARINT, VARINT);
         SCHEMAS[Wire.HEARTBEAT_BUNDLE] = new Schema(FIXED64, BYTES, VARINT);
         SCHEMAS[Wire.REQUEST_PRE_VOTE] = new Schema(VARINT, VARINT, VARINT);
         SCHEMAS[Wire.REQUEST_PRE_VOTE_REPLY] = new Schema(VARINT, VARINT, VARINT);
@@ -85,7 +88,7 @@ public final class MessageDecoder {
         SCHEMAS[Wire.FETCH_SNAPSHOT_CHUNK] = new Schema(FIXED64, VARINT, VARINT);
         SCHEMAS[Wire.SNAPSHOT_CHUNK] = new Schema(FIXED64, VARINT, FIXED32, BYTES);
         SCHEMAS[Wire.ROLL_CALL] = new Schema(FIXED64);
-        SCHEMAS[Wire.ROLL_CALL_REPLY] = new Schema(FIXED64, FIXED64, VARINT, VARINT, BYTES);
+        SCHEMAS[Wire.ROLL_CALL_REPLY] = new Schema(FIXED64, FIXED64, VARINT, VARINT, BYTES, VARINT, VARINT, BYTES);
         SCHEMAS[Wire.LEADER_QUESTION] = new Schema(FIXED64, BYTES);
         SCHEMAS[Wire.LEADER_ANSWER] = new Schema(FIXED64, VARINT, VARINT, BYTES);
     }
@@ -180,7 +183,10 @@ public final class MessageDecoder {
                         in.getLong(2),
                         in.getLong(3),
                         in.getBool(4),
-                        decodeConfiguration(frame, 5));
+                        decodeConfiguration(frame, 5),
+                        in.getLong(6),
+                        in.getLong(7),
+                        decodeTerms(frame, 8));
             case Wire.LEADER_QUESTION ->
                 new LeaderQuestion(
                         from,
@@ -203,7 +209,8 @@ public final class MessageDecoder {
         List<Entry> entries =
                 payload.decodeEntries(frame, in.fieldOffset(8), in.fieldLength(8), in.getNonNegativeInt(7));
         PayloadDecoder.requireConsecutiveEntries(prev, term, entries);
-        return new AppendEntries(from, to, term, prev, in.getLong(4), in.getLong(5), in.getLong(6), entries);
+        return new AppendEntries(
+                from, to, term, prev, in.getLong(4), in.getLong(5), in.getLong(6), entries, decodeTerms(frame, 9));
     }
 
     private AppendEntriesReply decodeAppendEntriesReply() {
@@ -221,7 +228,8 @@ public final class MessageDecoder {
     }
 
     private Heartbeat decodeHeartbeat() {
-        return new Heartbeat(from, to, in.getLong(1), in.getLong(2), in.getLong(3), in.getLong(4), in.getLong(5));
+        return new Heartbeat(
+                from, to, in.getLong(1), in.getLong(2), in.getLong(3), in.getLong(4), in.getLong(5), in.getLong(6));
     }
 
     private HeartbeatReply decodeHeartbeatReply() {
@@ -233,7 +241,8 @@ public final class MessageDecoder {
                 in.getLong(3),
                 in.getLong(4),
                 STANDINGS[in.getNonNegativeInt(5)],
-                in.getBool(6));
+                in.getBool(6),
+                in.getLong(7));
     }
 
     /** Decodes a bundle of heartbeats, skipping parts that this version does not know. */
@@ -277,9 +286,24 @@ public final class MessageDecoder {
         int start = in.fieldOffset(2);
         in.parseFields(frame.array(), start, start + in.fieldLength(2), SNAPSHOT_META);
         SnapshotMeta meta = new SnapshotMeta(
-                in.getLong(1), decodeEntryId(2, 3), decodeConfiguration(frame, 4), in.getLong(5), in.getLong(6), (int)
-                        in.getLong(7));
+                in.getLong(1),
+                decodeEntryId(2, 3),
+                decodeConfiguration(frame, 4),
+                in.getLong(5),
+                in.getLong(6),
+                (int) in.getLong(7),
+                decodeTerms(frame, 8));
         return new InstallSnapshot(from, to, term, meta);
+    }
+
+    private List<TermStart> decodeTerms(Frame frame, int field) {
+        try {
+            return in.fieldLength(field) == 0
+                    ? List.of()
+                    : TermStart.decode(ByteBuffer.wrap(frame.array(), in.fieldOffset(field), in.fieldLength(field)));
+        } catch (IllegalArgumentException e) {
+            throw new MalformedFrameException(String.valueOf(e.getMessage()));
+        }
     }
 
     private Configuration decodeConfiguration(Frame frame, int field) {

@@ -24,6 +24,7 @@ import io.fairlead.raft.message.RollCall;
 import io.fairlead.raft.message.RollCallReply;
 import io.fairlead.raft.message.SnapshotChunk;
 import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.TermStart;
 import io.fairlead.raft.message.TimeoutNow;
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
@@ -112,6 +113,7 @@ public final class MessageEncoder {
     private int writeMessage(RaftMessage message) {
         if (message instanceof AppendEntries append) {
             writeEntriesField(8, 7, append.entries(), true);
+            fields.writeBytes(9, TermStart.encode(append.terms()));
             fields.writeFixed64(6, append.sentAtNanos());
             fields.writeVarint(5, append.readRound());
             fields.writeVarint(4, append.leaderCommit());
@@ -177,6 +179,7 @@ public final class MessageEncoder {
     }
 
     private void writeHeartbeat(Heartbeat heartbeat) {
+        fields.writeFixed64(6, heartbeat.termId());
         fields.writeFixed64(5, heartbeat.quiesceRunId());
         fields.writeFixed64(4, heartbeat.sentAtNanos());
         fields.writeVarint(3, heartbeat.readRound());
@@ -185,6 +188,7 @@ public final class MessageEncoder {
     }
 
     private void writeHeartbeatReply(HeartbeatReply reply) {
+        fields.writeVarint(7, reply.nextIndexToApply());
         fields.writeBool(6, reply.quiesced());
         fields.writeVarint(5, reply.repairState().ordinal());
         fields.writeVarint(4, reply.unsyncedNanos());
@@ -257,6 +261,9 @@ public final class MessageEncoder {
             return Wire.ROLL_CALL;
         }
         if (message instanceof RollCallReply reply) {
+            fields.writeBytes(8, TermStart.encode(reply.terms()));
+            fields.writeVarint(7, reply.lastIndex());
+            fields.writeVarint(6, reply.commitIndex());
             if (!reply.configuration().members().isEmpty()) {
                 fields.writeBytes(5, reply.configuration().encode());
             }
@@ -336,6 +343,7 @@ public final class MessageEncoder {
 
     private void writeSnapshotMeta(int field, SnapshotMeta meta) {
         int before = fields.length();
+        fields.writeBytes(8, TermStart.encode(meta.terms()));
         fields.writeFixed32(7, meta.crc32c());
         fields.writeVarint(6, meta.sizeBytes());
         fields.writeVarint(5, meta.configurationIndex());

@@ -183,6 +183,7 @@ public final class Samples {
                 randomNonNegativeLong(random),
                 randomNonNegativeLong(random),
                 randomLong(random),
+                randomLong(random),
                 randomLong(random));
     }
 
@@ -195,7 +196,8 @@ public final class Samples {
                 randomLong(random),
                 randomNonNegativeLong(random),
                 repairState.toWire(),
-                random.nextBoolean());
+                random.nextBoolean(),
+                randomNonNegativeLong(random));
     }
 
     private static AppendEntries randomAppendEntries(Random random) {

@@ -5,13 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.ProtocolMessageEnum;
+import io.fairlead.raft.message.AppendEntries;
+import io.fairlead.raft.message.Configuration;
+import io.fairlead.raft.message.EntryId;
+import io.fairlead.raft.message.InstallSnapshot;
 import io.fairlead.raft.message.InstallSnapshotReply;
 import io.fairlead.raft.message.RaftMessage;
+import io.fairlead.raft.message.RollCallReply;
+import io.fairlead.raft.message.SnapshotMeta;
+import io.fairlead.raft.message.TermStart;
 import io.fairlead.raft.netty.proto.Frame.MessageCase;
 import io.fairlead.raft.netty.proto.SnapshotStatus;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
@@ -60,6 +69,38 @@ class SchemaTest {
         assertThat(encodeAndParseWithGeneratedCode(Samples.fixedMessages().get(1))
                         .toString())
                 .contains("index: 40", "hint_term: 5", "hint_index: 33", "read_round: 12", "unsynced_nanos: 250000");
+    }
+
+    @Test
+    void terms_match_schema_and_are_decoded() throws Exception {
+        List<TermStart> terms = List.of(new TermStart(6, 30, -1), new TermStart(7, 42, 99));
+        ByteString encoded = ByteString.copyFrom(TermStart.encode(terms));
+        EntryId prev = new EntryId(6, 40);
+        RaftMessage append = new AppendEntries(1, 2, 7, prev, 39, 0, 5, Samples.entriesWithTerms(40, 6, 7), terms);
+        RaftMessage reply = new RollCallReply(1, 2, 3, 4, 7, false, Configuration.empty(), 39, 42, terms);
+        RaftMessage offer =
+                new InstallSnapshot(1, 2, 7, new SnapshotMeta(8, prev, Configuration.empty(), 0, 0, 0, terms));
+
+        assertThat(List.of(
+                        encodeAndParseWithGeneratedCode(append)
+                                .getAppendEntries()
+                                .getTerms(),
+                        encodeAndParseWithGeneratedCode(reply)
+                                .getRollCallReply()
+                                .getTerms(),
+                        encodeAndParseWithGeneratedCode(offer)
+                                .getInstallSnapshot()
+                                .getSnapshot()
+                                .getTerms()))
+                .containsOnly(encoded);
+        for (RaftMessage message : List.of(append, reply, offer)) {
+            ByteBuf bytes = Unpooled.buffer().writeInt(Wire.MAGIC);
+            new MessageEncoder().encode(5, message, 4096, bytes);
+            List<String> decoded = new ArrayList<>();
+            new FrameAssembler(4096)
+                    .readFrames(bytes, frame -> decoded.add(String.valueOf(new MessageDecoder(1, 2).decode(frame))));
+            assertThat(decoded).containsExactly(message.toString());
+        }
     }
 
     @Test
