@@ -269,7 +269,8 @@ final class ClusterState {
                     append.leaderCommit(),
                     append.readRound(),
                     now,
-                    append.entries());
+                    append.entries(),
+                    append.terms());
         }
         if (message instanceof Heartbeat beat && beat.sentAtNanos() != 0) {
             return new Heartbeat(beat.from(), beat.to(), beat.term(), beat.commitIndex(), beat.readRound(), now);

@@ -32,6 +32,8 @@ public enum Action {
     TAKE_IMAGE,
     /** Replaces the member's disk and database with its last image. */
     ROLL_BACK,
+    /** Takes images of all members at different times, and later restores them together. It needs a healthy group. */
+    ROLL_BACK_ALL,
     /** Empties the member's disk and database. */
     EMPTY,
     /** Empties the member's disk, and keeps its database. */

@@ -52,7 +52,7 @@ final class LedgerMachine implements StateMachine<State> {
     public State apply(Command command) {
         State before = current.state();
         current = new Contents(before.after(command.payload().getLong()), command.index(), current.historyId());
-        cluster.checker.onApplied(member, before, current.state(), command.index());
+        cluster.checker.onApplied(member, before, current.state(), command);
         maybeFlush();
         return current.state();
     }
@@ -90,7 +90,7 @@ final class LedgerMachine implements StateMachine<State> {
     public void restore(InputStream snapshot, long lastIncludedIndex) throws IOException {
         ByteBuffer bytes = ByteBuffer.wrap(snapshot.readNBytes(SNAPSHOT_BYTES));
         current = new Contents(current.state().withId(bytes.getInt()), bytes.getLong(), bytes.getLong());
-        cluster.checker.onStateReached(member, current.state());
+        cluster.checker.onStateReached(member, current.state(), lastIncludedIndex);
         if (storage != Storage.MEMORY) {
             member.database = current;
         }

@@ -25,6 +25,8 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,10 +41,19 @@ import org.jspecify.annotations.Nullable;
  *   <li>O9: no command follows a history ID that a later leader may still remove.
  * </ul>
  *
- * <p>Unavoidable damage drops only the checks that cannot hold. With {@code NONE}, these are O1 and O4 on a founder
- * that is alone again, which must stop when its group calls. {@code QUORUM_LOST} drops O7. {@code SECOND_HISTORY} drops
- * O1, O3, O5 and O7, and any member may stop. {@code SAME_HISTORY_FORKED} also drops O2 and O4, and O8 if
- * {@code mayHideFork} is true.
+ * <p>These are all excuses. Each has a row in {@code docs/reference/guarantees.md}.
+ *
+ * <ul>
+ *   <li>A stray member (O1, O3 and O4 for it): a disk that names no other voter looks like that of a group of one.
+ *   <li>{@code QUORUM_LOST} (O7 needs the remedy): without an intact majority, nobody can show that a log is complete.
+ *   <li>{@code SECOND_HISTORY} (O1, O3, O5; members may stop): no algorithm can keep a write whose copies are all lost
+ *       or unreachable, and a majority without any data looks like a first start.
+ *   <li>{@code SAME_HISTORY_FORKED} (the same): a majority that cannot reach any newer log has the same inputs as one
+ *       that has lost nothing, and that must make progress.
+ *   <li>In a fork, the last entries of a restarted member (O2): until their commit is on disk, they look like those of
+ *       a leader that failed before the commit, which must be replaced.
+ *   <li>In a fork, a database without a reliable log (O2, O8): its index does not show which commands led to it.
+ * </ul>
  */
 final class LossTracker {
     /** A member that has received proof of its loss gets this long to record it. */
@@ -84,14 +95,17 @@ final class LossTracker {
         boolean mayStop;
         boolean stoppedForConflict;
 
+        /** Whether the member has started with a database that its log does not cover, and is not repaired yet. */
+        boolean hasUnprovenDatabase;
+
         /** Whether the last fault that replaced the Raft files has left none. */
         boolean hasEmptiedDisk;
 
-        /** Whether the member has met the second leader of a term while its log named the first. */
-        boolean hasSeenSecondLeader;
+        /** Whether the last process on this disk had a complete log and state. */
+        boolean isRecoverable;
 
-        /** Whether the member has received no leader's message since a term got its second leader. */
-        boolean awaitsLeader;
+        /** Whether the newest configuration of the last process, or of the restored image, had no other voter. */
+        boolean wasSoleVoter;
 
         /** When this process was first seen in repair mode, or -1. */
         long repairingSince = -1;
@@ -114,15 +128,15 @@ final class LossTracker {
 
         @Nullable RequestVote candidacy;
 
+        final Set<Long> supporters = new TreeSet<>();
+
         final Set<Long> rollCalls = new HashSet<>();
     }
 
     private final OperatedCluster cluster;
     private final Map<Long, MemberRecord> records = new HashMap<>();
-    private final Map<Long, Long> firstLeaders = new HashMap<>();
-    private long repeatedTerm;
 
-    /** Whether a member has lost its log and kept its database, in addition to the loss of another member. */
+    /** Whether a member has run in a fork with a database that its log does not cover. Its snapshots pass that on. */
     private boolean hasDatabaseWithoutLog;
 
     private Damage damage = Damage.NONE;
@@ -152,9 +166,7 @@ final class LossTracker {
     /** Begins a history, in which no member has lost anything. {@code alone} is its only voter, or 0. */
     void beginHistory(long alone) {
         records.clear();
-        firstLeaders.clear();
-        repeatedTerm = 0;
-        records.values().forEach(record -> record.hasSeenSecondLeader = false);
+        hasDatabaseWithoutLog = false;
         founder = alone;
         historyId = 0;
         damage = Damage.NONE;
@@ -177,10 +189,10 @@ final class LossTracker {
         return recordOf(member).fault == null && recordOf(member).wasWhole;
     }
 
-    /** Returns whether the two other members can repair this one. */
+    /** Returns whether the other members can repair this one. */
     boolean canSpare(OperatedMember member) {
-        return cluster.others(member).stream()
-                .allMatch(other -> isIntact(other) && (founder == 0 || recordOf(other).wasFullVoter));
+        return cluster.isMajority(
+                other -> other.id != member.id && isIntact(other) && (founder == 0 || recordOf(other).wasFullVoter));
     }
 
     /** Returns whether the founder has yet to make the others voters. */
@@ -203,16 +215,14 @@ final class LossTracker {
         MemberRecord record = recordOf(member);
         boolean isStillJoining = founder != 0 && member.id != founder && !record.wasWhole;
         if (!canSpare(member) && !isStillJoining) {
-            allow(Damage.QUORUM_LOST, "fewer than two voters are intact");
+            allow(Damage.QUORUM_LOST, "no majority is intact");
             if (member.id == founder && isGrowing()) {
                 allow(fault == Action.ROLL_BACK ? Damage.SAME_HISTORY_FORKED : Damage.SECOND_HISTORY, "it was alone");
-            } else if (cluster.others(member).stream().anyMatch(other -> recordOf(other).fault != null)) {
+            } else if (hasMajorityLostData(member)) {
                 allow(Damage.SECOND_HISTORY, "a majority has lost data");
             }
         }
-        hasDatabaseWithoutLog |= damage.compareTo(Damage.SECOND_HISTORY) >= 0
-                && (fault == Action.LOSE_SEGMENT || fault == Action.LOSE_RAFT_FILES)
-                && member.database.index() > 0;
+        record.isRecoverable = false;
         if (fault != Action.LOSE_SEGMENT && fault != Action.OLD_DATABASE) {
             record.unaware = fault == Action.ROLL_BACK;
             record.mayTrustSeed = fault == Action.REPLANT || fault == Action.REPLANT_WITH_DATABASE;
@@ -231,6 +241,12 @@ final class LossTracker {
         cluster.checker.onDiskReplaced(member);
     }
 
+    private boolean hasMajorityLostData(OperatedMember member) {
+        Predicate<OperatedMember> hasLost = other -> other.id == member.id || recordOf(other).fault != null;
+        // While a group grows, two members can be a majority of its voters.
+        return isGrowing() ? cluster.others(member).stream().anyMatch(hasLost) : cluster.isMajority(hasLost);
+    }
+
     /** Records that a member is added to a recovered group with the database of the old one. */
     void onOldDatabaseKept(OperatedMember member) {
         recordOf(member).fault = Action.RECOVER_WITH_DATABASE;
@@ -245,15 +261,16 @@ final class LossTracker {
     /** Returns what {@link #onImageRestored} needs to know about an image of the member's present disk. */
     Traits traitsOf(OperatedMember member) {
         MemberRecord record = recordOf(member);
-        return new Traits(record.mayStop, record.stray);
+        return new Traits(record.mayStop, record.stray, record.wasSoleVoter);
     }
 
-    /** Whether a disk was a cause to stop, and whether it belonged to a second history. */
-    record Traits(boolean mayStop, boolean stray) {}
+    /** Whether a disk was a cause to stop, belonged to a second history, and named no other voter. */
+    record Traits(boolean mayStop, boolean stray, boolean wasSoleVoter) {}
 
     void onImageRestored(OperatedMember member, Traits traits) {
         recordOf(member).mayStop = traits.mayStop();
         recordOf(member).stray = traits.stray();
+        recordOf(member).wasSoleVoter = traits.wasSoleVoter();
     }
 
     void onStarted(OperatedMember member, Run run) {
@@ -266,6 +283,8 @@ final class LossTracker {
         }
         record.repairingSince = -1;
         record.rollCalls.clear();
+        record.candidacy = null;
+        record.hasUnprovenDatabase = run.server().appliedIndex() > run.server().commitIndex();
         Configuration configuration = run.server().configuration();
         boolean isAlone = configuration.voters().equals(Set.of(member.id)) && !configuration.isJoint();
         boolean beginsAgain = member.initial.voters().size() == 1
@@ -282,32 +301,17 @@ final class LossTracker {
         observe(member);
     }
 
-    void onElected(OperatedMember member, long term) {
-        boolean hasOwnHistoryId = recordOf(member).stray && !recordOf(member).unaware;
-        if (!hasOwnHistoryId && firstLeaders.putIfAbsent(term, member.id) != null) {
-            repeatedTerm = term;
-            records.values().forEach(record -> record.awaitsLeader = true);
+    /** Returns whether a database may have hidden the fork, and counts that excuse. */
+    boolean excusesMerge() {
+        if (hasDatabaseWithoutLog) {
+            cluster.counts.put("merges through a database without its log", 1L);
         }
+        return hasDatabaseWithoutLog;
     }
 
-    /**
-     * Returns whether a fork may be invisible to a member. If two elections are won in one term, different entries have the same
-     * term and index. Only a member that meets the second leader in that term, and still has the first leader's first
-     * entry, can tell. Nor can a member that has kept its database, and lost the log that would contradict the leader's.
-     */
-    boolean mayHideFork(OperatedMember member) {
-        return damage == Damage.SAME_HISTORY_FORKED
-                && ((repeatedTerm != 0 && !recordOf(member).hasSeenSecondLeader) || hasDatabaseWithoutLog);
-    }
-
-    private void onLeaderMessage(MemberRecord record, RaftServer server, long leader, long term) {
-        if (record.awaitsLeader && term >= server.term()) {
-            record.awaitsLeader = false;
-            record.hasSeenSecondLeader |= term == repeatedTerm
-                    && firstLeaders.getOrDefault(term, leader) != leader
-                    && server.termAt(server.lastIndex()) == term
-                    && server.termAt(server.firstIndex() - 1) < term;
-        }
+    /** Returns whether a forced recovery can continue from the member's files. */
+    boolean isRecoverable(OperatedMember member) {
+        return recordOf(member).isRecoverable;
     }
 
     void onApplied(OperatedMember member, long index) {
@@ -343,6 +347,14 @@ final class LossTracker {
         }
         MemberRecord record = recordOf(member);
         RaftServer server = run.server();
+        hasDatabaseWithoutLog |= record.hasUnprovenDatabase && damage == Damage.SAME_HISTORY_FORKED;
+        record.wasSoleVoter = server.configurationAt(server.commitIndex())
+                .configuration()
+                .voters()
+                .equals(Set.of(member.id));
+        record.isRecoverable = server.repairState() == RepairState.INTACT
+                && server.commitIndex() > 0
+                && server.configuration().contains(member.id);
         if (server.repairState() != RepairState.INTACT) {
             if (record.repairingSince < 0) {
                 record.repairingSince = cluster.scheduler.now();
@@ -353,6 +365,7 @@ final class LossTracker {
             return;
         }
         record.wasWhole = true;
+        record.hasUnprovenDatabase = false;
         record.repairingSince = -1;
         record.wasFullVoter = record.wasFullVoter || member.isFullVoter();
         if (record.fault == null) {
@@ -380,19 +393,21 @@ final class LossTracker {
             return;
         }
         if (message instanceof AppendEntries append) {
-            onLeaderMessage(record, run.server(), append.from(), append.term());
+
             if (historyTag < 0
                     && append.entries().stream()
                             .anyMatch(entry -> entry.kind() == EntryKind.COMMAND && entry.term() == append.term())) {
                 cluster.fail("O9 n" + append.from() + " appends a command before its history ID is committed");
             }
-        } else if (message instanceof Heartbeat beat) {
-            onLeaderMessage(record, run.server(), beat.from(), beat.term());
+
         } else if (message instanceof RequestVoteReply reply && reply.granted()) {
             RequestVote candidacy = record.candidacy;
             if (candidacy != null && candidacy.term() == reply.term()) {
-                checkElection(member, candidacy);
-                checkElection(cluster.member(reply.from()), candidacy);
+                record.supporters.add(reply.from());
+                if (2 * record.supporters.size()
+                        > run.server().configuration().voters().size()) {
+                    record.supporters.forEach(voter -> checkElection(cluster.member(voter), candidacy));
+                }
             }
         }
         boolean lacksEntries = message instanceof Heartbeat heartbeat
@@ -418,6 +433,8 @@ final class LossTracker {
         }
         if (message instanceof RequestVote request) {
             record.candidacy = request;
+            record.supporters.clear();
+            record.supporters.add(member.id);
         } else if (message instanceof RollCall call) {
             record.rollCalls.add(call.call());
         } else if (record.unaware && record.stray && message instanceof AppendEntries) {
@@ -440,8 +457,29 @@ final class LossTracker {
     private void checkElection(OperatedMember member, RequestVote won) {
         MemberRecord record = recordOf(member);
         if (record.unaware && (won.term() <= record.lostTerm || !won.last().isAtLeastAsUpToDateAs(record.lostEntry))) {
-            allowFork(member, "elects a leader that lacks its lost data");
+            if (damage == Damage.NONE
+                    && cluster.others(member).stream()
+                            .anyMatch(other -> couldReportNewerLog(other, member, won.last()))) {
+                cluster.trace.recordEvent(member.id, "outvotes a reachable member with a newer log", null);
+            } else {
+                allowFork(member, "elects a leader that lacks its lost data");
+            }
         }
+    }
+
+    /** Returns whether an intact voter has a newer log, and has been reachable since before the election. */
+    private boolean couldReportNewerLog(OperatedMember intact, OperatedMember outdated, EntryId elected) {
+        Run witness = intact.run();
+        Run voter = outdated.run();
+        return witness != null
+                && voter != null
+                && isIntact(intact)
+                && intact.isFullVoter()
+                && cluster.isConnected(intact)
+                && voter.server().configuration().contains(intact.id)
+                && Math.max(witness.startedAt(), cluster.healedAt) <= cluster.scheduler.now() - ELECTION_MILLIS * MILLIS
+                && !elected.isAtLeastAsUpToDateAs(
+                        witness.server().entryId(witness.server().lastIndex()));
     }
 
     private void allowFork(OperatedMember member, String reason) {
@@ -453,12 +491,10 @@ final class LossTracker {
     void onStoppedItself(OperatedMember member, Throwable cause) {
         MemberRecord record = recordOf(member);
         // A founder that was rolled back to when it was alone knows no peer that could repair a further loss.
-        boolean cannotRepair = record.unaware
-                && record.fault == Action.LOSE_SEGMENT
-                && String.valueOf(cause.getMessage()).contains("is the only voter");
+        boolean cannotRepair = record.unaware && record.fault == Action.LOSE_SEGMENT && record.wasSoleVoter;
         boolean isExpected =
                 cause instanceof GroupStoppedException && (record.mayStop || cannotRepair || !mustBeInHistory(member));
-        if (!isExpected && damage != Damage.SAME_HISTORY_FORKED) {
+        if (!isExpected) {
             cluster.fail(new AssertionError("O4 a stop without a cause: n" + member.id + ": " + cause, cause));
         }
         if (cause instanceof GroupStoppedException stop && stop.isHistoryConflict() && !record.stoppedForConflict) {

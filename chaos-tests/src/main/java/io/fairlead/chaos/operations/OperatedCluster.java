@@ -16,9 +16,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The three members of one run, their network and their checkers. The first failure stops the run. */
+/** The members of one run, their network and their checkers. The first failure stops the run. */
 final class OperatedCluster {
     static final long GROUP = 1;
     static final long MILLIS = 1_000_000;
@@ -44,6 +45,12 @@ final class OperatedCluster {
     /** The addresses that the operator has announced after an exchange. */
     Membership newAddresses = Membership.of();
 
+    /** The member with priority 0, or 0 for none. */
+    final long tieBreaker;
+
+    /** The time at which a blocked link was last unblocked. */
+    long healedAt;
+
     private @Nullable Throwable failure;
 
     OperatedCluster(OperatorPlan plan) {
@@ -67,9 +74,10 @@ final class OperatedCluster {
                 .inlineLogSync(random.chance(0.3))
                 .allowsJoining(true)
                 .build();
+        this.tieBreaker = random("priorities").chance(0.2) ? 3 : 0;
         this.losses = new LossTracker(this);
         this.checker = new StateChecker(this);
-        for (long id = 1; id <= 3; id++) {
+        for (long id = 1; id <= plan.voters(); id++) {
             members.add(new OperatedMember(this, id));
         }
         double loss = random.chance(0.2) ? 0.03 : 0;
@@ -94,14 +102,31 @@ final class OperatedCluster {
     }
 
     List<OperatedMember> others(OperatedMember member) {
-        return List.of(next(member), next(next(member)));
+        return members.stream().filter(other -> other.id != member.id).toList();
+    }
+
+    boolean isMajority(Predicate<OperatedMember> condition) {
+        return 2 * members.stream().filter(condition).count() > members.size();
+    }
+
+    void heal() {
+        forEachLink(link -> {
+            healedAt = link.blocked ? scheduler.now() : healedAt;
+            link.blocked = false;
+        });
+    }
+
+    /** Returns whether the member can exchange messages with all others. */
+    boolean isConnected(OperatedMember member) {
+        return !counts.containsKey(Action.EXCHANGE_ADDRESSES.name())
+                && others(member).stream().noneMatch(other -> network.linkFaults(member.id, other.id).blocked);
     }
 
     /** Returns all members as voters, at their current addresses. */
     Membership allVoters() {
         return new Membership(
                 members.stream()
-                        .map(member -> Member.of(member.id, member.address))
+                        .map(member -> new Member(member.id, member.address, 0, member.id == tieBreaker ? 0 : 1))
                         .toList(),
                 List.of());
     }

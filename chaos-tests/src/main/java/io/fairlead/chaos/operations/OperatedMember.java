@@ -76,7 +76,7 @@ final class OperatedMember {
         return run != null;
     }
 
-    /** Returns whether the member runs, is not in repair mode, and knows that all three members are voters. */
+    /** Returns whether the member runs, is not in repair mode, and knows that all members are voters. */
     boolean isFullVoter() {
         if (run == null) {
             return false;
@@ -138,13 +138,16 @@ final class OperatedMember {
         Run opened = new Run(started, (Group<State>) group, machine, cluster.scheduler.now());
         run = opened;
         cluster.losses.onStarted(this, opened);
+        cluster.checker.onStarted(this, opened.server().commitIndex());
         group.addListener(new RaftListener() {
             @Override
             public void onRoleChanged(RaftStatus.Role role, long term, long leader, String reason) {
                 Trace.State shown = role == RaftStatus.Role.LEADER ? Trace.State.LEADER : Trace.State.FOLLOWER;
                 cluster.trace.recordStateChange(id, shown, "is " + role + " in term " + term + ":", reason);
-                if (role == RaftStatus.Role.LEADER) {
-                    cluster.losses.onElected(OperatedMember.this, term);
+                if (role == RaftStatus.Role.LEADER
+                        && group.configuration().isVoter(id)
+                        && group.configuration().priority(id) == 0) {
+                    cluster.fail("O10 an application sees its member lead with priority 0: n" + id);
                 }
             }
         });

@@ -13,6 +13,7 @@ import io.fairlead.raft.DisasterRecovery;
 import io.fairlead.raft.Membership;
 import io.fairlead.raft.message.Member;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -116,7 +117,8 @@ final class Operator {
             case BLACKOUT -> restart(cluster.members);
             case ISOLATE -> cluster.others(member).forEach(other -> cutLink(member, other));
             case CUT_LINK -> cutLink(member, cluster.next(member));
-            case HEAL -> cluster.forEachLink(link -> link.blocked = false);
+            case HEAL -> cluster.heal();
+            case ROLL_BACK_ALL -> rollBackAll();
             case LEAD ->
                 ifRunning(member, run -> {
                     var unused = run.group().transferLeadership(member.id);
@@ -128,15 +130,55 @@ final class Operator {
             case PAUSE_WRITES -> clients.setWriting(false);
             case RESUME_WRITES -> clients.setWriting(true);
             case SETTLE -> cluster.runUntil(SETTLE_MILLIS, this::hasSettled);
-            case TAKE_IMAGE ->
-                images.put(
-                        member.id,
-                        new Image(member.disk.takeImage(), member.database, cluster.losses.traitsOf(member)));
+            case TAKE_IMAGE -> images.put(member.id, takeImage(member));
             case EXCHANGE_ADDRESSES -> exchangeAddresses(member, cluster.next(member));
             case RECOVER, RECOVER_WITH_DATABASE -> forceRecovery(member, step.action());
             default -> damageDisk(member, step.action());
         }
         cluster.runUntil(step.pauseMillis(), () -> false);
+    }
+
+    private Image takeImage(OperatedMember member) {
+        return new Image(member.disk.takeImage(), member.database, cluster.losses.traitsOf(member));
+    }
+
+    private void restoreImage(OperatedMember member) {
+        Image image = Objects.requireNonNull(images.get(member.id));
+        member.disk.restoreImage(image.files());
+        member.database = image.database();
+        cluster.losses.onImageRestored(member, image.traits());
+    }
+
+    /** Follows the manual for restoring all volumes. Every write that any image has applied must survive. */
+    private void rollBackAll() {
+        if (cluster.losses.damage() != Damage.NONE
+                || !cluster.members.stream()
+                        .allMatch(member -> member.isFullVoter()
+                                && cluster.losses.isIntact(member)
+                                && cluster.isConnected(member))) {
+            cluster.trace.recordEvent(0, "the step is skipped", null);
+            return;
+        }
+        cluster.count(Action.ROLL_BACK_ALL.name());
+        cluster.members.forEach(OperatedMember::cancelCrash);
+        List<OperatedMember> order = new ArrayList<>(cluster.members);
+        random.shuffle(order);
+        State newest = cluster.emptyState;
+        for (OperatedMember member : order) {
+            images.put(member.id, takeImage(member));
+            State saved = cluster.checker.newestOnDisk(member);
+            newest = saved.includes(newest) ? saved : newest;
+            cluster.runUntil(random.logUniform(10, 300), () -> false);
+        }
+        order.forEach(member -> member.stop(true));
+        cluster.runUntil(OperatedCluster.ELECTION_MILLIS, () -> false);
+        cluster.losses.beginHistory(0);
+        cluster.checker.beginHistory(newest);
+        order.forEach(this::restoreImage);
+        order.forEach(cluster.checker::onDiskReplaced);
+        images.clear();
+        order.forEach(OperatedMember::start);
+        cluster.runUntil(SETTLE_MILLIS, this::hasSettled);
     }
 
     private static void ifRunning(OperatedMember member, Consumer<Run> request) {
@@ -208,12 +250,7 @@ final class Operator {
         }
         cluster.losses.onFault(member, fault, clients.lastWrite());
         switch (fault) {
-            case ROLL_BACK -> {
-                Image image = Objects.requireNonNull(images.get(member.id));
-                member.disk.restoreImage(image.files());
-                member.database = image.database();
-                cluster.losses.onImageRestored(member, image.traits());
-            }
+            case ROLL_BACK -> restoreImage(member);
             case LOSE_SEGMENT -> {
                 member.disk.crash(); // Or a later power loss could bring the file back.
                 String segment = newestSegment(member);
@@ -266,6 +303,7 @@ final class Operator {
     /** Follows the manual for a member that has stopped: it gets an empty disk, and no longer founds a group. */
     void replace(OperatedMember member) {
         cluster.trace.recordEvent(member.id, "is replaced", null);
+        member.stop(false);
         cluster.losses.onFault(member, Action.EMPTY, clients.lastWrite());
         empty(member);
         member.initial = Membership.of();
@@ -280,13 +318,21 @@ final class Operator {
             return;
         }
         cluster.count(action.name());
+        recoverFrom(survivor, action);
+    }
+
+    /** Follows the manual for a forced recovery. */
+    void recoverFrom(OperatedMember survivor, Action action) throws IOException {
         cluster.members.forEach(member -> member.stop(true));
         try (DisasterRecovery recovery = DisasterRecovery.open(survivor.mountOffline())) {
             cluster.clusterId = recovery.forceNewCluster(random::next);
         }
         seed = null;
         images.clear(); // DisasterSimulation checks that the directories of the old cluster stay out.
-        cluster.checker.beginHistory(cluster.checker.newestOnDisk(survivor));
+        cluster.checker.beginHistory(
+                cluster.losses.damage() == Damage.SAME_HISTORY_FORKED
+                        ? cluster.checker.forgetUncommitted(survivor)
+                        : cluster.checker.newestOnDisk(survivor));
         for (OperatedMember other : cluster.others(survivor)) {
             // The database of a rolled-back founder has the group's old ID with other writes, which no ID can show.
             if (cluster.plan.storage() == Storage.DATABASE_WITH_ID

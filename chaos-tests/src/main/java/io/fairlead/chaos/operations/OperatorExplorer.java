@@ -76,7 +76,7 @@ public final class OperatorExplorer {
             return;
         }
         if (moves == 0) {
-            OperatorPlan plan = new OperatorPlan(seed + sequences++, beginning, storage, false, steps);
+            OperatorPlan plan = new OperatorPlan(seed + sequences++, 3, beginning, storage, false, steps);
             failure = OperatorSimulation.run(plan, false, (what, count) -> counts.merge(what, count, Long::sum))
                     .failure();
             return;

@@ -7,16 +7,18 @@ import java.util.stream.Collectors;
  * What happens in one simulation of operators' faults.
  *
  * @param seed determines the settings, the timing and the results of power losses
+ * @param voters the number of members, 3 or 5
  * @param beginning how the group is created
  * @param storage where the state machines keep their state
- * @param sparesQuorum whether the fault of a disk is skipped unless both other members are intact voters
+ * @param sparesQuorum whether the fault of a disk is skipped unless a majority of intact voters remains
  * @param steps the steps, which begin when all members have been started
  */
-public record OperatorPlan(long seed, Beginning beginning, Storage storage, boolean sparesQuorum, List<Step> steps) {
+public record OperatorPlan(
+        long seed, int voters, Beginning beginning, Storage storage, boolean sparesQuorum, List<Step> steps) {
     /** The ways to create a group. */
     public enum Beginning {
-        /** All members start with the same three voters. */
-        THREE_VOTERS,
+        /** All members start with the same voters. */
+        ALL_VOTERS,
         /** Member 1 starts alone, and the others are added. */
         FOUNDER,
         /** The directories are planted from a {@code ClusterSeed}. */
@@ -38,7 +40,7 @@ public record OperatorPlan(long seed, Beginning beginning, Storage storage, bool
      *
      * @param number identifies the step after others have been removed
      * @param action what happens
-     * @param member the member to which it happens, from 1 to 3
+     * @param member the member to which it happens, counted from 1
      * @param pauseMillis the virtual time until the next step
      */
     public record Step(int number, Action action, long member, long pauseMillis) {
@@ -62,6 +64,7 @@ public record OperatorPlan(long seed, Beginning beginning, Storage storage, bool
     public OperatorPlan keeping(List<Integer> numbers) {
         return new OperatorPlan(
                 seed,
+                voters,
                 beginning,
                 storage,
                 sparesQuorum,
@@ -75,7 +78,7 @@ public record OperatorPlan(long seed, Beginning beginning, Storage storage, bool
 
     @Override
     public String toString() {
-        return "seed " + seed + ", " + beginning + ", " + storage
+        return "seed " + seed + ", " + voters + " voters, " + beginning + ", " + storage
                 + steps.stream().map(step -> "\n  " + step).collect(Collectors.joining());
     }
 }

@@ -8,6 +8,7 @@ import io.fairlead.chaos.operations.OperatedMember.Run;
 import io.fairlead.chaos.operations.OperatorPlan.Step;
 import io.fairlead.chaos.report.SpaceTimePage;
 import io.fairlead.chaos.sim.LinkFaults;
+import io.fairlead.chaos.sim.Randomness;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -25,7 +26,9 @@ import java.util.function.ObjLongConsumer;
  *
  * <ul>
  *   <li>O7: all members become voters with all acknowledged writes. Only one that has stopped itself is replaced.
+ *       After unavoidable damage, they do so once the manual's remedy has been applied.
  *   <li>O8: after an unavoidable second history, members of different histories report the conflict or stop.
+ *   <li>O10: the application of a member with priority 0 never sees it lead.
  * </ul>
  *
  * <p><b>Threads:</b> one.
@@ -41,6 +44,8 @@ public final class OperatorSimulation {
     private final Clients clients;
     private final Operator operator;
     private final Set<Long> restarted = new HashSet<>();
+
+    private Damage damageBeforeRemedy = Damage.NONE;
 
     private OperatorSimulation(OperatorPlan plan) {
         this.cluster = new OperatedCluster(plan);
@@ -68,7 +73,7 @@ public final class OperatorSimulation {
         } catch (IOException | RuntimeException e) {
             cluster.fail(new AssertionError("O4 a tool fails: " + e, e));
         }
-        cluster.count("runs with unavoidable damage " + cluster.losses.damage());
+        cluster.count("runs with unavoidable damage " + simulation.damageBeforeRemedy);
         cluster.counts.forEach(counts::accept);
         return new SimulationResult(
                 plan.seed(),
@@ -117,11 +122,69 @@ public final class OperatorSimulation {
         } else if (cluster.losses.damage() != Damage.NONE) {
             cluster.runUntil(MEETING_MILLIS, () -> false);
             checkConflictsAreShown();
+            damageBeforeRemedy = cluster.losses.damage();
+            if (cluster.failure() == null) {
+                applyRemedy();
+            }
         }
+    }
+
+    /** Empties the members that a working majority has left behind, or else forces a new cluster from one member. */
+    private void applyRemedy() throws IOException {
+        Randomness random = cluster.random("remedy");
+        List<OperatedMember> survivors =
+                cluster.members.stream().filter(cluster.losses::isRecoverable).toList();
+        List<OperatedMember> stopped =
+                survivors.stream().filter(member -> !member.isUp()).toList();
+        OperatedMember leader =
+                cluster.members.stream().filter(this::leadsMajority).findFirst().orElse(null);
+        if (leader != null && (stopped.isEmpty() || random.chance(0.7))) {
+            cluster.count("remedies that keep the majority's data");
+            cluster.members.stream()
+                    .filter(member -> !follows(member, leader))
+                    .toList()
+                    .forEach(operator::replace);
+        } else if (!survivors.isEmpty()) {
+            cluster.count("remedies by a forced recovery");
+            operator.recoverFrom(random.pick(stopped.isEmpty() ? survivors : stopped), Action.RECOVER);
+        } else {
+            cluster.count("runs in which no member has complete data");
+            return;
+        }
+        long lastWrite = clients.lastWrite();
+        if (!cluster.runUntil(
+                CONVERGENCE_MILLIS,
+                () -> cluster.members.stream().allMatch(member -> hasConverged(member, lastWrite)))) {
+            cluster.fail("O7 the members do not converge after the remedy");
+        }
+    }
+
+    private boolean leadsMajority(OperatedMember leader) {
+        return cluster.isMajority(member -> follows(member, leader));
+    }
+
+    private static boolean follows(OperatedMember member, OperatedMember leader) {
+        Run run = member.run();
+        Run leading = leader.run();
+        return run != null
+                && leading != null
+                && member.isFullVoter()
+                && run.server().leader() == leader.id
+                && !run.machine().state().conflictsWith(leading.machine().state());
+    }
+
+    private boolean hasConverged(OperatedMember member, long lastWrite) {
+        Run run = member.run();
+        return run != null
+                && member.isFullVoter()
+                && run.machine().state().lastWrite() > lastWrite
+                && (cluster.losses.damage().compareTo(Damage.SECOND_HISTORY) >= 0
+                        || run.machine().state().includes(cluster.checker.newestAcknowledged()));
     }
 
     private void endFaults() {
         cluster.trace.recordEvent(0, "the faults end", null);
+        cluster.heal();
         cluster.forEachLink(LinkFaults::clearFaults);
         cluster.members.forEach(OperatedMember::cancelCrash);
         clients.setWriting(true);
@@ -138,11 +201,7 @@ public final class OperatorSimulation {
             } else if (member.stopCause != null) {
                 operator.replace(member);
             }
-            Run run = member.run();
-            converged &= run != null
-                    && member.isFullVoter()
-                    && run.machine().state().lastWrite() > lastWrite
-                    && run.machine().state().includes(cluster.checker.newestAcknowledged());
+            converged &= hasConverged(member, lastWrite);
         }
         return converged;
     }
@@ -160,26 +219,13 @@ public final class OperatorSimulation {
                         && leader.machine()
                                 .state()
                                 .conflictsWith(follower.machine().state())
-                        && (isOutvoted(other) || !(reportsConflict(leader) || reportsConflict(follower)))) {
-                    if (cluster.losses.mayHideFork(member) && cluster.losses.mayHideFork(other)) {
-                        cluster.count("forks that no log can show");
-                    } else {
-                        cluster.fail("O8 a conflict is not shown: n" + member.id + " and n" + other.id + " differ");
-                    }
+                        && ((other.isFullVoter() && leadsMajority(member))
+                                || !(reportsConflict(leader) || reportsConflict(follower)))
+                        && !cluster.losses.excusesMerge()) {
+                    cluster.fail("O8 a conflict is not shown: n" + member.id + " and n" + other.id + " differ");
                 }
             }
         }
-    }
-
-    /** Returns whether all are voters, and the two others agree. The member must then stop. */
-    private boolean isOutvoted(OperatedMember member) {
-        Run one = cluster.next(member).run();
-        Run other = cluster.next(cluster.next(member)).run();
-        return one != null
-                && other != null
-                && cluster.members.stream().allMatch(OperatedMember::isFullVoter)
-                && one.server().leader() == other.server().leader()
-                && !one.machine().state().conflictsWith(other.machine().state());
     }
 
     private boolean reportsConflict(Run run) {
@@ -206,6 +252,13 @@ public final class OperatorSimulation {
                 what.split(" ", 2)[0],
                 what,
                 text.toString(),
-                new SpaceTimePage(head, List.of(1L, 2L, 3L), cluster.trace.lastEvents(600), List.of()).renderHtml());
+                new SpaceTimePage(
+                                head,
+                                cluster.members.stream()
+                                        .map(member -> member.id)
+                                        .toList(),
+                                cluster.trace.lastEvents(600),
+                                List.of())
+                        .renderHtml());
     }
 }

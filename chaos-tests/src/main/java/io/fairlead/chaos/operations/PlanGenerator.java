@@ -5,7 +5,9 @@ import io.fairlead.chaos.operations.OperatorPlan.Step;
 import io.fairlead.chaos.operations.OperatorPlan.Storage;
 import io.fairlead.chaos.sim.Randomness;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Generates the plan of a seed. Independent random steps would rarely put a lost disk and a lagging member together, so
@@ -29,11 +31,18 @@ final class PlanGenerator {
             Action.PAUSE_WRITES,
             Action.RESUME_WRITES);
 
+    private static final List<Action> OUTAGES = List.of(Action.START, Action.STOP, Action.POWER_LOSS, Action.ISOLATE);
+
     private final long seed;
     private final Randomness random;
     private final Beginning beginning;
     private final Storage storage;
     private final double noise;
+    private final int voters;
+
+    /** With five voters, the member that shares the outages of another, so that an episode has the same majorities. */
+    private final Map<Long, Long> companions = new HashMap<>();
+
     private final List<Step> steps = new ArrayList<>();
 
     PlanGenerator(long seed) {
@@ -42,6 +51,7 @@ final class PlanGenerator {
         this.beginning = random.pick(List.of(Beginning.values()));
         this.storage = random.pick(List.of(Storage.values()));
         this.noise = random.pick(List.of(0.0, 0.1, 0.3));
+        this.voters = random.chance(0.35) ? 5 : 3;
     }
 
     OperatorPlan generate() {
@@ -49,21 +59,26 @@ final class PlanGenerator {
             disturbFirstStart();
         }
         for (int left = random.between(1, 3); left > 0; left--) {
-            List<Long> members = new ArrayList<>(List.of(1L, 2L, 3L));
+            List<Long> members = new ArrayList<>(List.of(1L, 2L, 3L, 4L, 5L).subList(0, voters));
             random.shuffle(members);
+            if (voters == 5 && random.chance(0.8)) {
+                companions.put(members.get(1), members.get(3));
+                companions.put(members.get(2), members.get(4));
+            }
             if (random.chance(0.85)) {
                 add(Action.SETTLE, 1);
             }
             addEpisode(members.get(0), members.get(1), members.get(2));
+            companions.clear();
             add(Action.HEAL, 1);
             members.forEach(member -> addAtOnce(Action.START, member));
             add(Action.RESUME_WRITES, 1);
         }
-        return new OperatorPlan(seed, beginning, storage, random.chance(0.8), steps);
+        return new OperatorPlan(seed, voters, beginning, storage, random.chance(0.8), steps);
     }
 
     private void addEpisode(long first, long second, long third) {
-        switch (random.between(0, 9)) {
+        switch (random.between(0, 12)) {
             case 0, 1 -> loseOneDisk(first);
             case 2, 3, 4 -> loseDiskWhileAnotherLags(first, second, third);
             case 5 -> forceRecovery(first, second);
@@ -73,6 +88,9 @@ final class PlanGenerator {
                 loseOneDisk(second);
             }
             case 8 -> loseOneDisk(1); // The founder's options differ from the others'.
+            case 9 -> reuseTerm(first, second, third);
+            case 10 -> restartAllWithOneOldDisk(first, second, third);
+            case 11 -> add(Action.ROLL_BACK_ALL, first);
             default -> addRandomSteps();
         }
     }
@@ -160,6 +178,31 @@ final class PlanGenerator {
         addAndWait(Action.START, lagging);
     }
 
+    /** Rolls a member back after it has acknowledged writes that another one lacks. All members are down afterwards. */
+    private void rollBackDuringOutage(long victim, long lagging, long intact) {
+        addAndWait(Action.LEAD, random.chance(0.7) ? lagging : intact);
+        add(Action.TAKE_IMAGE, victim);
+        addAndWait(Action.STOP, lagging);
+        addAtOnce(Action.POWER_LOSS, intact);
+        add(Action.ROLL_BACK, victim);
+    }
+
+    private void restartAllWithOneOldDisk(long victim, long lagging, long intact) {
+        rollBackDuringOutage(victim, lagging, intact);
+        addAtOnce(Action.START, intact);
+        addAtOnce(Action.START, victim);
+        addAndWait(Action.START, lagging);
+    }
+
+    /** Lets an outdated majority elect a second leader in a term, and leave that term before the intact member returns. */
+    private void reuseTerm(long victim, long lagging, long intact) {
+        rollBackDuringOutage(victim, lagging, intact);
+        addAtOnce(Action.START, victim);
+        addAndWait(Action.START, lagging);
+        addAndWait(Action.LEAD, victim);
+        addAndWait(Action.LEAD, lagging);
+    }
+
     private void forceRecovery(long survivor, long other) {
         if (random.chance(0.75)) {
             addAndWait(Action.ISOLATE, survivor); // The others' databases get ahead of the survivor's log.
@@ -212,7 +255,7 @@ final class PlanGenerator {
     }
 
     private long anyMember() {
-        return random.between(1L, 3L);
+        return random.between(1L, (long) voters);
     }
 
     private void add(Action action, long member) {
@@ -224,13 +267,21 @@ final class PlanGenerator {
     }
 
     private void addAtOnce(Action action, long member) {
-        steps.add(new Step(steps.size(), action, member, 0));
+        addWithCompanion(action, member, 0);
     }
 
     private void addStep(Action action, long member, long pauseMillis) {
-        steps.add(new Step(steps.size(), action, member, pauseMillis));
+        addWithCompanion(action, member, pauseMillis);
         if (random.chance(noise)) {
             add(random.pick(NOISE), anyMember());
         }
+    }
+
+    private void addWithCompanion(Action action, long member, long pauseMillis) {
+        Long companion = companions.get(member);
+        if (companion != null && OUTAGES.contains(action)) {
+            steps.add(new Step(steps.size(), action, companion, 0));
+        }
+        steps.add(new Step(steps.size(), action, member, pauseMillis));
     }
 }

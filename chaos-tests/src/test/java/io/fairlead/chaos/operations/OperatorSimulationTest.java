@@ -37,6 +37,9 @@ class OperatorSimulationTest {
                         "OLD_DATABASE",
                         "RECOVER_WITH_DATABASE",
                         "EXCHANGE_ADDRESSES",
+                        "ROLL_BACK_ALL",
+                        "remedies by a forced recovery",
+                        "remedies that keep the majority's data",
                         "repairs",
                         "stops and refused starts for a conflict");
         assertThat(counts.get("runs with unavoidable damage NONE"))
@@ -46,7 +49,16 @@ class OperatorSimulationTest {
 
     @Test
     void missing_segment_is_noticed_after_a_crash_at_its_creation() {
-        OperatorPlan plan = OperatorPlan.of(101_824).keeping(List.of(1, 2, 3, 11));
+        OperatorPlan plan = new OperatorPlan(
+                101_824,
+                3,
+                OperatorPlan.Beginning.SEED,
+                Storage.DATABASE_WITH_ID,
+                true,
+                List.of(
+                        new OperatorPlan.Step(1, Action.CRASH_SOON, 1, 397),
+                        new OperatorPlan.Step(2, Action.CRASH_SOON, 3, 213),
+                        new OperatorPlan.Step(3, Action.LOSE_SEGMENT, 3, 3)));
 
         assertThat(OperatorSimulation.run(plan).failure().map(FailureReport::text))
                 .isEmpty();
