@@ -211,4 +211,9 @@ final class ElectionRollCall {
     private static String describeFork(long member) {
         return "member " + Long.toHexString(member) + " has committed another history than this member";
     }
+
+    /** Returns whether a reply belongs to this roll call, and so to this run of the member. */
+    boolean hasSent(long call) {
+        return call == probeId;
+    }
 }

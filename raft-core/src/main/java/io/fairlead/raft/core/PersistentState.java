@@ -31,6 +31,10 @@ final class PersistentState {
     private @Nullable EntryId pendingReset;
     private boolean pendingEndOfRepair;
     private boolean pendingCommitIndex;
+
+    /** Since when the commit index is ahead of the written one; {@code Long.MAX_VALUE} while it is not. */
+    private long commitUnwrittenSince = Long.MAX_VALUE;
+
     private List<RaftMessage> messagesAfterSync = new ArrayList<>();
 
     PersistentState(HardState restored, ReplicatedLog log, Outbox outbox) {
@@ -98,6 +102,17 @@ final class PersistentState {
         return lastBatchNumber + 1;
     }
 
+    /**
+     * Writes a commit index that no other write has carried for some time. Otherwise, after a restart, the last write of
+     * an idle group would look uncommitted, and members with outdated disks could replace it without a conflict.
+     */
+    void queueCommitIndexIfIdle(long now, long idleNanos) {
+        if (log.commitIndex() > lastWritten.commitIndex()) {
+            commitUnwrittenSince = Math.min(commitUnwrittenSince, now);
+            pendingCommitIndex |= now - commitUnwrittenSince >= idleNanos;
+        }
+    }
+
     /** Records that the next disk batch must remove the entries from {@code index} on. */
     void onTruncated(long index) {
         if (index < firstUnsubmittedIndex) {
@@ -136,7 +151,7 @@ final class PersistentState {
                 ? List.of()
                 : log.tail().entries(firstUnsubmittedIndex, Integer.MAX_VALUE);
         boolean termOrVoteChanged = currentTerm != lastWritten.term() || votedFor != lastWritten.votedFor();
-        // A new commit index alone needs no write: a restarted member learns it from the leader (dissertation §3.8).
+        // A new commit index alone can wait: a restarted member learns it from the leader (dissertation §3.8).
         boolean mustSync = termOrVoteChanged
                 || !entries.isEmpty()
                 || pendingTruncate != 0
@@ -150,6 +165,7 @@ final class PersistentState {
         boolean changed = mustSync && !hardState.equals(lastWritten);
         if (changed) {
             lastWritten = hardState;
+            commitUnwrittenSince = Long.MAX_VALUE;
         }
         List<RaftMessage> messages = messagesAfterSync;
         messagesAfterSync = new ArrayList<>();

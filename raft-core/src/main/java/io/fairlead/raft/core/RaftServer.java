@@ -394,6 +394,7 @@ public final class RaftServer {
         repair.advanceRepair(now);
         forwarder.flush();
         appendHandler.flush();
+        persistent.queueCommitIndexIfIdle(now, settings.electionTimeoutNanos());
         persistent.persist();
         evictCachedEntries(leadership, now);
         // The snapshot replaces the state. Entries that were applied after it could take effect twice (§7).

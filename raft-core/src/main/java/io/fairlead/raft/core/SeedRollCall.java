@@ -74,7 +74,8 @@ final class SeedRollCall {
 
     void onReply(RollCallReply reply, long now) {
         Configuration own = server.configuration();
-        if (reply.call() != probeId || !isOpen() || !own.isVoter(reply.from())) {
+        boolean provesLaterTerm = reply.term() > SEED_TERM && server.rollCall.hasSent(reply.call());
+        if ((reply.call() != probeId && !provesLaterTerm) || !isOpen() || !own.isVoter(reply.from())) {
             return;
         }
         Configuration other = reply.configuration();

@@ -98,15 +98,16 @@ final class HistoryFiles {
     }
 
     private GroupStoppedException conflictException(String evidence) {
-        String restart = ". To start it unchanged, delete " + directory + "/conflict in its data directory";
+        String restart = ". If the cause is gone, start it unchanged after you delete " + directory
+                + "/conflict in its data directory";
         if (evidence.startsWith(HistoryConflict.COPY)) {
             return stopBecause(
                     evidence, "To use the copy as a separate cluster, run a disaster recovery on it" + restart);
         }
         return GroupStoppedException.becauseOfHistoryConflict("history conflict: member " + Long.toHexString(memberId)
                 + " may have the only copy of acknowledged writes in group " + groupId
-                + ". To save them, copy its data directory and its state machine's files; a disaster recovery on the"
-                + " copy makes them readable. Cause: " + evidence
+                + ". To save them, copy its data directory and its state machine's files; a disaster recovery"
+                + " (force-new-cluster) on the copy makes them readable. Cause: " + evidence
                 + ". Its files are kept"
                 + ". To continue with the other members' data, move this member's data aside, and start it empty with"
                 + " the current members, not as the only one. To continue with its data instead, stop the other"

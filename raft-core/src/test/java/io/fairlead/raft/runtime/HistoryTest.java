@@ -16,10 +16,12 @@ import io.fairlead.raft.message.AppendEntries;
 import io.fairlead.raft.message.RepairState;
 import io.fairlead.raft.spi.Command;
 import io.fairlead.raft.spi.StateMachine;
+import io.fairlead.raft.spi.Transport;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,6 +54,8 @@ class HistoryTest {
 
     @TempDir
     Path root;
+
+    private boolean dropsAppends;
 
     @AfterEach
     void stopAll() {
@@ -303,6 +307,59 @@ class HistoryTest {
     }
 
     @Test
+    void member_that_has_restarted_without_its_database_still_defends_the_last_write_of_an_idle_group()
+            throws IOException {
+        startThree();
+        Image oldSecond = second.takeImage();
+        Image oldThird = third.takeImage();
+        first.write("b");
+        cluster.advanceTime(LONG_ENOUGH);
+        Image crashed = first.takeImage();
+        stopAll();
+        first.rollBack(crashed);
+        first.words = new Words(true);
+        second.rollBack(oldSecond);
+        third.rollBack(oldThird);
+        second.start();
+        third.start();
+        third.write("c");
+
+        first.start();
+
+        first.awaitConflict();
+        assertThat(third.read()).isEqualTo("a c");
+    }
+
+    @Test
+    void uncommitted_entries_are_replaced_by_those_of_a_second_leader_of_their_term() throws IOException {
+        startThree();
+        stopAll();
+        Image old = second.takeImage();
+        dropsAppends = true;
+        first.start();
+        cluster.advanceTime(Duration.ofMillis(300));
+        second.start();
+
+        cluster.advanceTimeUntil("the election", first::isLeader);
+        second.rollBack(old);
+        long term = first.group().status().term();
+        var uncommitted = first.group().propose(StandardCharsets.UTF_8.encode("b"));
+        cluster.advanceTime(Duration.ofMillis(20));
+        first.stop();
+        assertThat(uncommitted).isCompletedExceptionally();
+        dropsAppends = false;
+        third.start();
+        cluster.advanceTime(Duration.ofMillis(300));
+        second.start();
+        third.write("c");
+        assertThat(third.group().status().term()).isEqualTo(term);
+
+        first.start();
+
+        assertThat(first.read()).isEqualTo("a c");
+    }
+
+    @Test
     void missing_newest_segment_is_noticed_at_startup() throws IOException {
         startThree();
         Replica follower = followers().get(0);
@@ -489,6 +546,16 @@ class HistoryTest {
         }
     }
 
+    private Transport lossy(Transport transport) {
+        return (Transport) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Transport.class},
+                (proxy, method, arguments) ->
+                        dropsAppends && method.getName().equals("send") && arguments[1] instanceof AppendEntries
+                                ? null
+                                : method.invoke(transport, arguments));
+    }
+
     private record Image(Path files, Words words) {}
 
     private final class Replica {
@@ -516,7 +583,7 @@ class HistoryTest {
                         .memberId(id())
                         .config(cluster.config)
                         .dataDirectory(home())
-                        .transport(cluster.newTransport(id()))
+                        .transport(lossy(cluster.newTransport(id())))
                         .workers(name -> new SteppedWorker(cluster.time))
                         .loops(1)
                         .clock(cluster.time)

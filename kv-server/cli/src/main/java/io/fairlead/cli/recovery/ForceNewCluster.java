@@ -162,8 +162,8 @@ public final class ForceNewCluster implements Callable<Integer> {
                 Objects.requireNonNull(directory), recovery.survivor().clusterId());
         long clusterId = recovery.forceNewCluster(plan, new SecureRandom()::nextLong);
         out.printf(
-                "The new cluster ID is %x. Start this member with its previous options, then add other members"
-                        + " with empty data directories.%n",
+                "The new cluster ID is %x. Start this member with its previous options (a staging copy needs its own"
+                        + " name and URLs), then add other members with empty data directories.%n",
                 clusterId);
         return 0;
     }

@@ -204,7 +204,7 @@ public final class ClusterDiagnostics {
         if (up - inRepair.size() >= quorum() || inRepair.size() == voters) {
             addFinding(
                     "There is no leader, although " + up + " of " + voters + " voting members are reachable",
-                    "an election takes 1 to 2 seconds; if this persists, the members cannot reach each other at"
+                    "an election takes up to three times --election-timeout; if this persists, the members cannot reach each other at"
                             + " their --initial-advertise-peer-urls: check firewalls and certificates");
             return;
         }
