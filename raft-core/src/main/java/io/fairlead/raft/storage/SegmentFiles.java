@@ -216,7 +216,14 @@ final class SegmentFiles implements AutoCloseable {
             // Make the rename durable before reusing the file. Otherwise a crash could bring back the old segment name
             // with new contents, which would look like corruption.
             disk.syncDirectory(directory);
-            prepared = new Spare(disk.open(resolvePath(SPARE), false), segment.fileSizeBytes());
+            // A footer can have extended the file beyond the size in its header, and the next one must be at its end.
+            DiskFile file = disk.open(resolvePath(SPARE), false);
+            try {
+                prepared = new Spare(file, file.size());
+            } catch (IOException e) {
+                file.close();
+                throw e;
+            }
         } finally {
             spare.set(prepared);
         }
