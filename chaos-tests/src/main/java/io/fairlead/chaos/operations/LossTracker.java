@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A stray member (O1, O3 and O4 for it): a disk that names no other voter looks like that of a group of one.
+ *       So it does to a learner that knows no other voter, which may stop (O4).
  *   <li>{@code QUORUM_LOST} (O7 needs the remedy): without an intact majority, nobody can show that a log is complete.
  *   <li>{@code SECOND_HISTORY} (O1, O3, O5; members may stop): no algorithm can keep a write whose copies are all lost
  *       or unreachable, and a majority without any data looks like a first start.
@@ -106,6 +107,9 @@ final class LossTracker {
 
         /** Whether the newest configuration of the last process, or of the restored image, had no other voter. */
         boolean wasSoleVoter;
+
+        /** The voters in the newest configuration of the last process. */
+        Set<Long> knownVoters = Set.of();
 
         /** When this process was first seen in repair mode, or -1. */
         long repairingSince = -1;
@@ -352,6 +356,7 @@ final class LossTracker {
                 .configuration()
                 .voters()
                 .equals(Set.of(member.id));
+        record.knownVoters = server.configuration().voters();
         record.isRecoverable = server.repairState() == RepairState.INTACT
                 && server.commitIndex() > 0
                 && server.configuration().contains(member.id);
@@ -492,6 +497,8 @@ final class LossTracker {
         MemberRecord record = recordOf(member);
         // A founder that was rolled back to when it was alone knows no peer that could repair a further loss.
         boolean cannotRepair = record.unaware && record.fault == Action.LOSE_SEGMENT && record.wasSoleVoter;
+        record.mayStop |= record.knownVoters.size() == 1
+                && record.knownVoters.stream().allMatch(voter -> recordOf(cluster.member(voter)).stray);
         boolean isExpected =
                 cause instanceof GroupStoppedException && (record.mayStop || cannotRepair || !mustBeInHistory(member));
         if (!isExpected) {

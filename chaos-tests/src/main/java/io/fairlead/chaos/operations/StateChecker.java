@@ -4,6 +4,7 @@ import io.fairlead.chaos.operations.LossTracker.Damage;
 import io.fairlead.raft.spi.Command;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -47,7 +48,7 @@ final class StateChecker {
         committedOnDisk.remove(member.id);
     }
 
-    private TreeMap<Long, State> committedStates(OperatedMember member) {
+    private NavigableMap<Long, State> committedStates(OperatedMember member) {
         return committedOnDisk.computeIfAbsent(member.id, id -> new TreeMap<>());
     }
 
