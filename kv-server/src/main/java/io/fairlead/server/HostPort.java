@@ -111,6 +111,22 @@ public record HostPort(boolean isSecure, String host, int port) {
         return host.matches("[^/:]+:[0-9]+") ? host.substring(0, host.indexOf(':')) : "localhost";
     }
 
+    /** Returns the host as in a URL: an IPv6 address has brackets. */
+    @Internal
+    public String urlHost() {
+        return host.contains(":") ? "[" + host + "]" : host;
+    }
+
+    /** Returns the first valid URL that is not a Unix socket. Unlike {@code URI}, it accepts an underscore in a host. */
+    @Internal
+    public static Optional<HostPort> firstTcp(List<String> urls) {
+        return urls.stream()
+                .filter(url -> addressIn(url).isPresent())
+                .map(HostPort::parse)
+                .filter(one -> !one.isUnixSocket())
+                .findFirst();
+    }
+
     /** Returns the {@code host:port} or {@code unix://path} of a URL; empty if the URL is invalid. */
     @Internal
     public static Optional<String> addressIn(String url) {
@@ -185,6 +201,6 @@ public record HostPort(boolean isSecure, String host, int port) {
         if (isUnixSocket()) {
             return UNIX_PREFIX + host;
         }
-        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+        return urlHost() + ":" + port;
     }
 }

@@ -40,6 +40,8 @@ import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.remote.WriteNumber;
+import io.fairlead.kv.table.WriteSessionTable;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.wire.MalformedMessageException;
 import io.fairlead.raft.spi.Command;
@@ -98,6 +100,21 @@ final class CommandDispatcher {
     KvResult apply(Command command, int maxResponseBytes) {
         try {
             KvCommand decoded = KvCommand.decode(command.payload());
+            WriteNumber number = decoded.number();
+            if (number == null) {
+                return apply(decoded, command, maxResponseBytes);
+            }
+            return store.featureLevel().supports(Feature.NUMBERED_WRITES)
+                    ? store.writeSessions()
+                            .apply(number, () -> apply(decoded, command, WriteSessionTable.MAX_RESPONSE_BYTES))
+                    : KvResult.failed(KvError.NOT_CAPABLE);
+        } catch (MalformedMessageException e) {
+            return KvResult.failed(KvError.MALFORMED_COMMAND);
+        }
+    }
+
+    private KvResult apply(KvCommand decoded, Command command, int maxResponseBytes) {
+        try {
             if (decoded.kind().featureLevel() > store.featureLevel().current().number()) {
                 // Members that run an earlier release also skip this command.
                 return KvResult.failed(KvError.NOT_CAPABLE);
@@ -107,6 +124,9 @@ final class CommandDispatcher {
                     && decoded.origin().clockMillis() != 0) {
                 skipRevisions(decoded.origin().clockMillis());
             }
+            store.tokenBase()
+                    .onCommand(
+                            decoded.origin().clockMillis(), store.mvccWriter().revision());
             Optional<KvError> rejection = admission.checkAlarms(classifyStoreEffect(decoded.kind(), request));
             String user = "";
             if (rejection.isEmpty()
@@ -251,8 +271,7 @@ final class CommandDispatcher {
         if (Integer.compareUnsigned(level, FeatureLevel.SUPPORTED) > 0) {
             throw new UnsupportedFeatureException("cluster feature level " + Integer.toUnsignedString(level));
         }
-        store.featureLevel().raise(level);
-        store.limits().startCountingNamespaces(store.mvccWriter());
+        store.raiseFeatureLevel(level);
         return KvResult.of(store.mvccWriter().revision());
     }
 

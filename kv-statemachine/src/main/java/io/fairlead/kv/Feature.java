@@ -145,7 +145,15 @@ public enum Feature {
      * Enables what {@code fairlead-store} needs beyond level 3: clients of a server, counters in transactions, the forced
      * release of locks, and queries for the leader's view of the members.
      */
-    STORE_CLIENTS(4);
+    STORE_CLIENTS(4),
+    /** A write can have a number, and is then applied once. At lower levels, store clients do not send it again. */
+    NUMBERED_WRITES(5),
+    /** An ended API token leaves its locks to expire. {@code TokenLeases} handles lower feature levels. */
+    LOCKS_OUTLAST_TOKENS(5),
+    /** The fencing tokens of a new cluster start at the current time. At lower levels, they start at 1. */
+    TIME_BASED_TOKENS(5),
+    /** The grants and the quota of a namespace cover its stores. */
+    NAMESPACE_STORES(5);
 
     private final int level;
 

@@ -31,7 +31,7 @@ public final class FeatureLevel {
     public static final int ZOOKEEPER_SECURITY = ATOMIC_WRITES;
 
     /** The highest level that this build supports. */
-    public static final int SUPPORTED = 4;
+    public static final int SUPPORTED = 5;
 
     private FeatureLevel() {}
 }

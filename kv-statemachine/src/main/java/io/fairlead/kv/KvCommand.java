@@ -6,6 +6,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import io.fairlead.kv.internal.Internal;
 import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AlarmRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
@@ -31,29 +32,37 @@ import io.fairlead.kv.proto.StoreHashRequest;
 import io.fairlead.kv.proto.TokenUsesRequest;
 import io.fairlead.kv.proto.TreeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.remote.WriteNumber;
 import io.fairlead.kv.tree.TreeWrites;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.wire.MalformedMessageException;
 import io.fairlead.kv.wire.ZeroCopyParser;
 import java.io.IOException;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A command in the Raft log: the client's request in an envelope that identifies its kind and origin.
  *
  * <p>The layout is big-endian: format (1 byte, value 1), kind (1 byte), request ID (8), clock (8), auth revision (8),
- * length of the user name (2), the user name in UTF-8, and the request.
+ * length of the user name (2), the user name in UTF-8, and the request. A numbered write has the format 2: that byte, the length of a
+ * {@code WriteNumber} (1 byte), that message, and a command of format 1.
  */
 public final class KvCommand {
     private static final byte FORMAT = 1;
+    private static final byte NUMBERED_FORMAT = 2;
     private static final int FIXED_BYTES = 28;
 
     private final Kind kind;
     private final Origin origin;
     private final ByteString request;
 
-    private KvCommand(Kind kind, Origin origin, ByteString request) {
+    private final @Nullable WriteNumber number;
+
+    private KvCommand(Kind kind, Origin origin, ByteString request, @Nullable WriteNumber number) {
+        this.number = number;
         this.kind = kind;
         this.origin = origin;
         this.request = request;
@@ -210,6 +219,21 @@ public final class KvCommand {
         return command.rewind();
     }
 
+    /** Adds a number to an encoded command. This needs {@link Feature#NUMBERED_WRITES}. */
+    @Internal
+    public static ByteBuffer withNumber(WriteNumber number, ByteBuffer command) {
+        byte[] prefix = number.toByteArray();
+        if (prefix.length > Byte.MAX_VALUE) {
+            throw new IllegalArgumentException("the write number has unknown fields");
+        }
+        return ByteBuffer.allocate(2 + prefix.length + command.remaining())
+                .put(NUMBERED_FORMAT)
+                .put((byte) prefix.length)
+                .put(prefix)
+                .put(command)
+                .flip();
+    }
+
     private static ByteBuffer allocateWithHeader(Kind kind, Origin origin, int requestLength) {
         byte[] user = origin.user.isEmpty() ? new byte[0] : origin.user.getBytes(StandardCharsets.UTF_8);
         if (user.length > 0xFFFF) {
@@ -232,6 +256,20 @@ public final class KvCommand {
      * @throws UnsupportedFeatureException if its format or kind belongs to a newer release
      */
     static KvCommand decode(ByteBuffer payload) {
+        if (!payload.hasRemaining() || payload.get(payload.position()) != NUMBERED_FORMAT) {
+            return decode(payload, null);
+        }
+        try {
+            ByteBuffer in = payload.slice().position(1);
+            byte[] number = new byte[Byte.toUnsignedInt(in.get())];
+            in.get(number);
+            return decode(in, WriteNumber.parseFrom(number));
+        } catch (BufferUnderflowException | InvalidProtocolBufferException e) {
+            throw new MalformedMessageException("corrupt log entry: the write number cannot be read: " + e);
+        }
+    }
+
+    private static KvCommand decode(ByteBuffer payload, @Nullable WriteNumber number) {
         byte[] bytes = new byte[payload.remaining()];
         payload.get(payload.position(), bytes);
         if (bytes.length > 0 && bytes[0] != FORMAT) {
@@ -254,7 +292,12 @@ public final class KvCommand {
         String user = userLength == 0 ? "" : new String(bytes, in.position(), userLength, StandardCharsets.UTF_8);
         int offset = in.position() + userLength;
         Origin origin = new Origin(requestId, clockMillis, user, authRevision);
-        return new KvCommand(kind, origin, UnsafeByteOperations.unsafeWrap(bytes, offset, bytes.length - offset));
+        return new KvCommand(
+                kind, origin, UnsafeByteOperations.unsafeWrap(bytes, offset, bytes.length - offset), number);
+    }
+
+    @Nullable WriteNumber number() {
+        return number;
     }
 
     Kind kind() {

@@ -57,7 +57,11 @@ public enum KvError {
     /** The total of a built-in limit is reached. A retry fails until data is deleted or the limit is raised. */
     CAPACITY_EXCEEDED(Code.RESOURCE_EXHAUSTED, "limit exceeded"),
     /** The sum of a counter and the added number does not fit into 64 bits. */
-    COUNTER_OVERFLOW(Code.OUT_OF_RANGE, "the counter would overflow");
+    COUNTER_OVERFLOW(Code.OUT_OF_RANGE, "the counter would overflow"),
+    /** A numbered write was not applied and never will be. */
+    WRITE_SKIPPED(Code.FAILED_PRECONDITION, "the write was not applied"),
+    /** The store no longer knows whether an earlier attempt of a numbered write was applied. */
+    RESULT_DROPPED(Code.FAILED_PRECONDITION, "too many store clients are writing to keep all results");
 
     private final int code;
     private final String message;

@@ -214,7 +214,7 @@ public final class KvRestore {
         StoreWriter store = new StoreWriter(db, options);
         View before = store.lastWrittenView();
         try {
-            store.featureLevel().raise(FeatureLevel.SUPPORTED);
+            store.raiseFeatureLevel(FeatureLevel.SUPPORTED);
             store.writeBatch().release();
         } finally {
             before.release();

@@ -7,6 +7,7 @@ import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
 import io.fairlead.kv.internal.Internal;
 import io.fairlead.kv.internal.LeaseClock;
+import io.fairlead.kv.internal.StoreClientState;
 import io.fairlead.kv.internal.StoreHistory;
 import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.limit.Limits;
@@ -45,6 +46,8 @@ import io.fairlead.kv.table.NamedMembers;
 import io.fairlead.kv.table.NamespaceUsageTable;
 import io.fairlead.kv.table.RaisedAlarms;
 import io.fairlead.kv.table.TableHash;
+import io.fairlead.kv.table.TokenBaseTable;
+import io.fairlead.kv.table.WriteSessionTable;
 import io.fairlead.kv.txn.Txns;
 import io.fairlead.kv.wire.ProtoWriter;
 import java.util.List;
@@ -359,6 +362,22 @@ public final class KvStore {
     public StoreHistory history() {
         return withCurrentView(
                 view -> view.inMemoryTable(HistoryTable.Stored.class).describe(view.state()));
+    }
+
+    /** {@return what the clients of {@code fairlead-store} need to know} */
+    @Internal
+    public StoreClientState clientState() {
+        return withCurrentView(view -> {
+            TokenBaseTable.Base base = view.inMemoryTable(TokenBaseTable.Base.class);
+            return new StoreClientState(
+                    view.inMemoryTable(WriteSessionTable.Count.class).writes(),
+                    base.isPending(),
+                    RestoredRevisions.isClockBased(view.state().revision()) ? 0 : base.offset(),
+                    Math.max(
+                            base.startMillis(),
+                            RestoredRevisions.restoreMillis(
+                                    view.state().skipped().last())));
+        });
     }
 
     /** Returns the counts of this member's operations. */

@@ -32,7 +32,7 @@ class FeatureLevelTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 2, command format 2", "1, 15, command kind 15", "1, -1, command kind 255"})
+    @CsvSource({"0, 3, command format 3", "1, 15, command kind 15", "1, -1, command kind 255"})
     void unknown_command_stops_the_batch_after_the_commands_before_it(int position, byte value, String reason) {
         try (TestStore store = new TestStore(directory)) {
             ByteBuffer unknown = KvCommand.encode(Kind.PUT, KvCommand.Origin.NONE, putRequest("b"))

@@ -181,6 +181,9 @@ class ConnectedStoreTest extends StoreContract {
             servers.send("DELETE", "/auth/v1/tokens/old", "");
 
             first.lock(name).close();
+            assertThat(held.isHeld())
+                    .as("the previous holder still trusts the lock")
+                    .isFalse();
             assertThat(held.lost()).succeedsWithin(HANG_GUARD);
             assertThat(((StoreException) listener.next()).reason()).isEqualTo(Reason.DENIED);
             await(() -> store.status().problem().orElse("").contains("revoked"));

@@ -2,6 +2,7 @@ package io.fairlead.server.embedded;
 
 import io.fairlead.kv.FeatureLevel;
 import io.fairlead.kv.local.LocalMember;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.Server;
 import io.fairlead.server.ServerConfig;
 import io.fairlead.server.StartException;
@@ -9,6 +10,7 @@ import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
@@ -70,13 +72,18 @@ public final class EmbeddedMember {
 
     /** Returns the address for ZooKeeper clients, as {@code host:port} for a connect string. */
     public String zooKeeper() {
-        return endpoint().getHost() + ":" + config.clients().zooKeeper().port();
+        return host() + ":" + config.clients().zooKeeper().port();
+    }
+
+    private String host() {
+        return HostPort.firstTcp(List.of(endpoint().toString()))
+                .map(HostPort::urlHost)
+                .orElse("127.0.0.1");
     }
 
     /** Returns the address of the member's DNS server. */
     public InetSocketAddress dns() {
-        return new InetSocketAddress(
-                endpoint().getHost(), config.clients().dns().port());
+        return new InetSocketAddress(host(), config.clients().dns().port());
     }
 
     Path dataDirectory() {

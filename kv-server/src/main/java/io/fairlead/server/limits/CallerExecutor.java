@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
  * server's identity or with none. An event loop is its own executor, and a task in a pool keeps the executor of the
  * thread that submitted it. Other threads, including the simulator's, have none, and their stages are left as they are.
  *
+ * <p>A new source of stages from another thread must return them through {@link #resume}; {@code RequestThreadsTest}
+ * checks every route. Only etcd's put responses and watch events skip this, because they pass on encoded bytes.
+ *
+ * <p>An event loop parses or renders up to {@code WorkerPools.INLINE_BYTES} or 64 list items for a request. Larger
+ * responses go to the pool {@code render}, and larger requests to {@code costly-work}.
+ *
  * <p><b>Threads:</b> any.
  */
 public final class CallerExecutor {

@@ -7,9 +7,11 @@ import io.fairlead.raft.message.Entry;
 import io.fairlead.raft.runtime.Group;
 import io.fairlead.server.limits.CallerExecutor;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -25,7 +27,11 @@ final class ProposalQueue {
     /** More are proposed without waiting for the iteration, so that the other threads have work meanwhile. */
     private static final int MAX_HELD = 256;
 
+    private static final Executor AFTER_DEFERRAL =
+            CompletableFuture.delayedExecutor(20, TimeUnit.MILLISECONDS, Runnable::run);
+
     private final RaftGroup<KvResult> group;
+    private final AtomicBoolean hasTimer = new AtomicBoolean();
     private final Queue<Proposal> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isFlushing = new AtomicBoolean();
     private final ThreadLocal<Iteration> iteration = ThreadLocal.withInitial(Iteration::new);
@@ -41,6 +47,17 @@ final class ProposalQueue {
         Executor loop = CallerExecutor.ownLoop();
         if (loop == null || !iteration.get().tryHold(loop)) {
             flush();
+        }
+    }
+
+    /** Adds a write that shares the sync of the next one, unless that takes longer than 20 milliseconds. */
+    void addDeferred(Entry entry, ProposalCallback<KvResult> callback) {
+        queue.add(new Proposal(entry, callback));
+        if (hasTimer.compareAndSet(false, true)) {
+            AFTER_DEFERRAL.execute(() -> {
+                hasTimer.set(false);
+                flush();
+            });
         }
     }
 

@@ -44,6 +44,7 @@ import io.fairlead.server.limits.IndexAllowance;
 import io.fairlead.server.limits.MemoryBudget;
 import io.fairlead.server.members.MemberChange;
 import io.fairlead.server.members.Members;
+import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -194,6 +195,17 @@ public final class Replica implements AutoCloseable {
         return submit(Caller.SERVER, kind, request);
     }
 
+    /** Proposes a number whose write was refused. The result is that of an earlier attempt, or says that there is none. */
+    @Internal
+    public CompletionStage<KvResult> cancelWrite(NumberedCaller caller) {
+        if (!caller.number.getIsCancelled()) {
+            throw new IllegalArgumentException("the number is not marked as cancelled");
+        }
+        PendingWrite write = new PendingWrite(caller, KvCommand.Kind.TXN, TxnRequest.getDefaultInstance());
+        write.propose(KvCommand.Origin.NONE);
+        return resume(write);
+    }
+
     /** Writes without an audit record. */
     CompletionStage<KvResult> submit(Caller caller, KvCommand.Kind kind, MessageLite request) {
         PendingWrite write = new PendingWrite(caller, kind, request);
@@ -226,7 +238,18 @@ public final class Replica implements AutoCloseable {
         void propose(KvCommand.Origin author) {
             startNanos = System.nanoTime();
             var command = KvCommand.encode(kind, author, request);
-            Runnable propose = () -> proposals.add(group.newProposal(command), this);
+            if (caller instanceof NumberedCaller numbered) {
+                enqueue(KvCommand.withNumber(numbered.number, command));
+                numbered.markProposed();
+            } else {
+                enqueue(command);
+            }
+        }
+
+        private void enqueue(ByteBuffer command) {
+            Runnable propose = caller instanceof NumberedCaller numbered && numbered.isDeferrable
+                    ? () -> proposals.addDeferred(group.newProposal(command), this)
+                    : () -> proposals.add(group.newProposal(command), this);
             FloodGate.Lane lane = caller.lane();
             if (lane == null) {
                 propose.run();

@@ -10,6 +10,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.proto.LeaseHoldersRequest;
 import io.fairlead.kv.proto.User;
 import io.fairlead.server.auth.ApiTokens;
@@ -23,7 +24,8 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ties leases to the API tokens that hold them, and with the leases their keys, locks, sessions and instances. The
+ * Ties leases to the API tokens that hold them, and with the leases their keys, sessions and instances. Locks stay
+ * until the lease expires. The
  * holders are the token that created a lease and those that have renewed it, so a lease survives the rotation of a
  * token. Once any other kind of credential has renewed it, it has no holders and ends only by its TTL.
  *
@@ -145,6 +147,18 @@ public final class TokenLeases {
                 });
     }
 
+    /** Below the feature level, the store would delete a lock that its holder may still trust. */
+    private boolean isLeftToExpire(long lease) {
+        boolean[] hasLock = {false};
+        if (store.accounts().isEnabled() && !replica.supports(Feature.LOCKS_OUTLAST_TOKENS)) {
+            store.leaseKeys(lease, key -> {
+                hasLock[0] = LockPatterns.isRequest(ByteString.copyFrom(key), lease);
+                return !hasLock[0];
+            });
+        }
+        return hasLock[0];
+    }
+
     private final class Page {
         final List<LeaseHoldersRequest> requests = new ArrayList<>();
 
@@ -166,7 +180,8 @@ public final class TokenLeases {
             if (!holders.isEmpty()
                     && holders.stream()
                             .map(accounts::apiToken)
-                            .allMatch(record -> record == null || replica.hasLostHoldings(record))) {
+                            .allMatch(record -> record == null || replica.hasLostHoldings(record))
+                    && !isLeftToExpire(lease)) {
                 // While authentication is disabled, the client needs no token, so its lease only loses the holders.
                 requests.add(LeaseHoldersRequest.newBuilder()
                         .setLease(lease)

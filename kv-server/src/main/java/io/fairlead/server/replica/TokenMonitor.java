@@ -85,7 +85,7 @@ public final class TokenMonitor {
             swept = state;
             if (ended > 0) {
                 LOG.warn(
-                        "ended the leases of revoked or expired API tokens, with their keys, locks and instances: leases={}",
+                        "ended the leases of revoked or expired API tokens, with their keys and instances; locks stay until their TTL: leases={}",
                         ended);
             }
         });

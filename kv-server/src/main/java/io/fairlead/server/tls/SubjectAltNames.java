@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Locale;
 
 /** Reads and matches a certificate's subject alternative names. The common name is not used for host matching. */
-final class SubjectAltNames {
+public final class SubjectAltNames {
     private static final int DNS_NAME = 2;
     private static final int ADDRESS = 7;
 
@@ -33,7 +33,7 @@ final class SubjectAltNames {
     }
 
     /** Whether a certificate is for a host, which is a name or an address. */
-    static boolean coversHost(X509Certificate certificate, String host) {
+    public static boolean coversHost(X509Certificate certificate, String host) {
         return of(certificate).stream().anyMatch(name -> matches(name, host));
     }
 

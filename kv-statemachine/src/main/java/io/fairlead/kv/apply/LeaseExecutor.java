@@ -1,6 +1,7 @@
 package io.fairlead.kv.apply;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
 import io.fairlead.kv.KvResult;
@@ -10,6 +11,7 @@ import io.fairlead.kv.auth.Accounts;
 import io.fairlead.kv.internal.LeaseClock;
 import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.internal.StoredLease.Mode;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.limit.DefaultLimit;
 import io.fairlead.kv.limit.Limit;
 import io.fairlead.kv.limit.Limit.Kind;
@@ -145,13 +147,13 @@ public final class LeaseExecutor {
     /** Adds a holder to a lease, or ends a lease whose holders have ended. */
     public KvResult changeHolders(LeaseHoldersRequest request) {
         StoredLease lease = leases.find(request.getLease());
-        if (lease == null) {
+        if (lease == null || lease.holders().contains(LeaseTable.ENDED_HOLDER)) {
             return KvResult.failed(KvError.LEASE_NOT_FOUND);
         }
         List<ByteString> holders = new ArrayList<>(lease.holders());
         if (request.getEndedCount() > 0) {
             return !holders.isEmpty() && request.getEndedList().containsAll(holders)
-                    ? revoke(request.getLease())
+                    ? endWithHolders(lease)
                     : KvResult.failed(KvError.LEASE_EXISTS);
         }
         ByteString renewer = request.getRenewer();
@@ -163,6 +165,27 @@ public final class LeaseExecutor {
             holders.add(renewer);
             leases.put(lease.withHolders(renewer.isEmpty() || holders.size() > MAX_HOLDERS ? List.of() : holders));
         }
+        return KvResult.of(keys.revision());
+    }
+
+    /** The holder of a lock may be cut off and trust it until the lease expires, so only the other keys end now. */
+    private KvResult endWithHolders(StoredLease lease) {
+        long id = lease.lease().id();
+        if (leases.hasPendingKeyChanges(id)) {
+            writeBatch.run();
+        }
+        if (!featureLevel.supports(Feature.LOCKS_OUTLAST_TOKENS)
+                || lease.lease().isExpired()
+                || !leases.hasLockRequest(id)) {
+            return revoke(id);
+        }
+        List<byte[]> others = leases.readAttachedKeys(id, MAX_EXPIRING_KEYS, MAX_KEY_BYTES).keys().stream()
+                .filter(key -> !LockPatterns.isRequest(UnsafeByteOperations.unsafeWrap(key), id))
+                .toList();
+        keys.beginWrite();
+        deleteAttachedKeys(id, new LeaseTable.KeyPage(others, true));
+        keys.endWrite();
+        leases.put(lease.withHolders(List.of(LeaseTable.ENDED_HOLDER)));
         return KvResult.of(keys.revision());
     }
 

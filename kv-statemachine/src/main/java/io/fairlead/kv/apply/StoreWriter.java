@@ -18,6 +18,8 @@ import io.fairlead.kv.table.LeaseClockTable;
 import io.fairlead.kv.table.LeaseTable;
 import io.fairlead.kv.table.LimitTable;
 import io.fairlead.kv.table.MemberTable;
+import io.fairlead.kv.table.TokenBaseTable;
+import io.fairlead.kv.table.WriteSessionTable;
 import java.util.List;
 
 /**
@@ -39,6 +41,8 @@ public final class StoreWriter {
     private final FeatureLevelTable featureLevel;
     private final HistoryTable history;
     private final LimitTable limits;
+    private final WriteSessionTable writeSessions;
+    private final TokenBaseTable tokenBase;
     private final RevisionTimes revisionTimes;
     private long appliedIndex;
     private long appliedTerm;
@@ -56,6 +60,9 @@ public final class StoreWriter {
         members = new MemberTable(db, batch);
         comparisons = new ComparisonTable(db, batch);
         auth = new AuthTable(db, batch);
+        auth.accounts().setFeatureLevel(featureLevel.current().number());
+        writeSessions = new WriteSessionTable(db, batch);
+        tokenBase = new TokenBaseTable(db, batch);
         revisionTimes = new RevisionTimes(db, batch);
         StoreState state = StoreState.read(db);
         appliedIndex = state.appliedIndex();
@@ -105,6 +112,22 @@ public final class StoreWriter {
         return featureLevel;
     }
 
+    /** Raises the feature level, and starts what the new level enables. */
+    public void raiseFeatureLevel(int level) {
+        tokenBase.onLevelRaised(featureLevel.current().number(), level);
+        featureLevel.raise(level);
+        auth.accounts().setFeatureLevel(featureLevel.current().number());
+        limits.startCountingNamespaces(keys);
+    }
+
+    public WriteSessionTable writeSessions() {
+        return writeSessions;
+    }
+
+    public TokenBaseTable tokenBase() {
+        return tokenBase;
+    }
+
     /** Returns the table of the history ID. */
     public HistoryTable history() {
         return history;
@@ -137,7 +160,7 @@ public final class StoreWriter {
     }
 
     public boolean hasPendingChanges() {
-        return batch.count() > 0 || keys.hasPendingChanges();
+        return batch.count() > 0 || keys.hasPendingChanges() || writeSessions.hasChanges();
     }
 
     /** Returns the read view as of the last batch that was written to RocksDB. */
@@ -152,6 +175,7 @@ public final class StoreWriter {
     public View writeBatch() {
         keys.writePendingToBatch();
         limits.writeUsage();
+        writeSessions.writeChanges();
         StoreState state = new StoreState(
                 appliedIndex, appliedTerm, keys.revision(), keys.compactedRevision(), keys.skippedRevisions());
         state.writeTo(batch);
@@ -179,6 +203,8 @@ public final class StoreWriter {
                 comparisons.latestComparison(),
                 featureLevel.current(),
                 leaseClock.current(),
+                writeSessions.count(),
+                tokenBase.current(),
                 history.current());
     }
 }

@@ -1,7 +1,9 @@
 package io.fairlead.kv.auth;
 
 import com.google.protobuf.ByteString;
+import io.fairlead.kv.Feature;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.internal.Internal;
 import io.fairlead.kv.proto.ApiToken;
 import io.fairlead.kv.proto.AuthState;
 import io.fairlead.kv.proto.ExternalIdentity;
@@ -52,6 +54,7 @@ public final class Accounts {
 
     private final AtomicLong cachedBytes = new AtomicLong();
     private final AtomicLong removedApiTokens = new AtomicLong();
+    private volatile boolean coversStores;
     private volatile Totals totals = new Totals(0, 0, 0, 0);
     private volatile AuthState state = AuthState.newBuilder().setRevision(1).build();
 
@@ -207,7 +210,7 @@ public final class Accounts {
     public @Nullable Rights permissionsOf(String name) {
         long revision = state.getRevision();
         Rights known = rights.get(name);
-        if (known != null && known.revision() == revision) {
+        if (known != null && known.revision() == revision && known.coversStores == coversStores) {
             return known;
         }
         User user = users.get(name);
@@ -223,7 +226,8 @@ public final class Accounts {
                                 .addAllRoles(rolesOf(user))
                                 .build()
                         : user,
-                roles);
+                roles,
+                coversStores);
         if (cachedBytes.addAndGet(found.heapBytes()) > MAX_CACHED_BYTES) {
             rights.clear();
             cachedBytes.set(found.heapBytes());
@@ -311,6 +315,12 @@ public final class Accounts {
     @Deprecated
     public void removeRole(String name) {
         setTotals(totals.replacing(roles.remove(name), null));
+    }
+
+    /** Sets the cluster's feature level, which decides what the grant on a namespace covers. */
+    @Internal
+    public void setFeatureLevel(int level) {
+        coversStores = Feature.NAMESPACE_STORES.isAvailableAt(level);
     }
 
     private void setTotals(Totals next) {

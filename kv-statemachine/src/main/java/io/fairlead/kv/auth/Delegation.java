@@ -19,7 +19,7 @@ public final class Delegation {
         String[] parts = grant.split("[:/]", 2);
         String namespace = switch (parts.length == 2 ? parts[0] : "") {
             case "namespace" -> parts[1];
-            case "group", "service", "document" ->
+            case "group", "service", "document", "store" ->
                 parts[1].split("/", 2)[0].replace("%2F", "/").replace("%25", "%");
             default -> "";
         };

@@ -1,7 +1,9 @@
 package io.fairlead.kv.auth;
 
+import com.google.protobuf.ByteString;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvError;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.Permission;
 import io.fairlead.kv.proto.Role;
 import io.fairlead.kv.proto.User;
@@ -15,10 +17,12 @@ import java.util.TreeSet;
 public final class Rights {
     /** The permissions of the server, and of every caller when authentication is disabled. */
     public static final Rights ALL =
-            of(0, User.newBuilder().addRoles(Accounts.ROOT).build(), Map.of());
+            of(0, User.newBuilder().addRoles(Accounts.ROOT).build(), Map.of(), false);
 
     /** The permissions of a caller without valid credentials. */
-    public static final Rights NONE = of(0, User.getDefaultInstance(), Map.of());
+    public static final Rights NONE = of(0, User.getDefaultInstance(), Map.of(), false);
+
+    final boolean coversStores;
 
     private final long revision;
     private final String user;
@@ -29,7 +33,14 @@ public final class Rights {
     private final KeyRanges readable;
     private final KeyRanges writable;
 
-    private Rights(long revision, User user, KeyRanges readable, KeyRanges writable, List<String> administered) {
+    private Rights(
+            long revision,
+            User user,
+            KeyRanges readable,
+            KeyRanges writable,
+            List<String> administered,
+            boolean coversStores) {
+        this.coversStores = coversStores;
         this.administered = administered;
         this.revision = revision;
         this.user = user.getName().toStringUtf8();
@@ -41,21 +52,19 @@ public final class Rights {
     }
 
     /** Computes the permissions of {@code user} from {@code roles}, both as of the given auth revision. */
-    static Rights of(long revision, User user, Map<String, Role> roles) {
+    static Rights of(long revision, User user, Map<String, Role> roles, boolean coversStores) {
         List<KeyRange> readable = new ArrayList<>();
         List<KeyRange> writable = new ArrayList<>();
         Set<String> administered = new TreeSet<>();
         for (String name : user.getRolesList()) {
             Role role = roles.get(name);
             for (Permission permission : role == null ? List.<Permission>of() : role.getKeyPermissionList()) {
-                KeyRange range = KeyRange.of(
-                        permission.getKey().toByteArray(),
-                        permission.getRangeEnd().toByteArray());
+                List<KeyRange> ranges = rangesOf(permission, coversStores);
                 if (permission.getPermType() != Permission.Type.WRITE) {
-                    readable.add(range);
+                    readable.addAll(ranges);
                 }
                 if (permission.getPermType() != Permission.Type.READ) {
-                    writable.add(range);
+                    writable.addAll(ranges);
                 }
                 if (permission.getAdmin()
                         && !user.getAnonymous()
@@ -65,7 +74,29 @@ public final class Rights {
             }
         }
         return new Rights(
-                revision, user, KeyRanges.union(readable), KeyRanges.union(writable), List.copyOf(administered));
+                revision,
+                user,
+                KeyRanges.union(readable),
+                KeyRanges.union(writable),
+                List.copyOf(administered),
+                coversStores);
+    }
+
+    /** The stores of a namespace are derived from its instances, so that stored grants need no migration. */
+    private static List<KeyRange> rangesOf(Permission permission, boolean coversStores) {
+        KeyRange range = KeyRange.of(
+                permission.getKey().toByteArray(), permission.getRangeEnd().toByteArray());
+        if (!coversStores
+                || !permission.getGrant().startsWith("namespace:")
+                || !permission.getKey().startsWith(ByteString.copyFromUtf8(SystemKeys.INSTANCES))) {
+            return List.of(range);
+        }
+        ByteString namespace = permission.getKey().substring(SystemKeys.INSTANCES.length());
+        return List.of(
+                range,
+                KeyRange.ofPrefix(ByteString.copyFromUtf8(SystemKeys.STORES)
+                        .concat(namespace)
+                        .toByteArray()));
     }
 
     /** Estimates the memory that this object retains. */

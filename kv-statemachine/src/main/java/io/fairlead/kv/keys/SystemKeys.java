@@ -76,5 +76,8 @@ public final class SystemKeys {
     public static final String ZOOKEEPER_OWNERS = ZOOKEEPER_ROOT + "owners/";
     public static final String ZOOKEEPER_SESSIONS = ZOOKEEPER_ROOT + "sessions/";
 
+    /** The stores of {@code fairlead-store} that belong to a namespace, by namespace. */
+    public static final String STORES = ROOT + "stores/";
+
     private SystemKeys() {}
 }

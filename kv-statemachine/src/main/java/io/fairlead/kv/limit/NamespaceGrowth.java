@@ -39,8 +39,19 @@ public final class NamespaceGrowth {
      */
     public static Map<String, NamespaceUsage> of(
             MessageLite write, Predicate<TxnRequest> holds, ToLongFunction<ByteString> storedSize) {
+        return of(write, holds, storedSize, true);
+    }
+
+    /** Like {@link #of(MessageLite, Predicate, ToLongFunction)}, with or without the keys of stores. */
+    @Internal
+    public static Map<String, NamespaceUsage> of(
+            MessageLite write,
+            Predicate<TxnRequest> holds,
+            ToLongFunction<ByteString> storedSize,
+            boolean countsStores) {
         Map<ByteString, Long> sizes = new HashMap<>();
         visit(write, holds, sizes::put);
+        sizes.keySet().removeIf(key -> !countsStores && NamespaceUsage.STORES.contains(key.toByteArray()));
         Map<String, NamespaceUsage> sums = new TreeMap<>();
         sizes.forEach((key, size) -> {
             long before = storedSize.applyAsLong(key);

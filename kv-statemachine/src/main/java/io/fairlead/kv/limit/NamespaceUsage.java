@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvResult;
+import io.fairlead.kv.internal.Internal;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.Limit.Kind;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +32,10 @@ public record NamespaceUsage(long instances, long documents, long registryBytes,
             DefaultLimit.INSTANCE_SECRETS,
             DefaultLimit.CONFIG_RECORDS);
 
+    /** The keys of the stores of all namespaces. They count as {@code registryBytes}, from feature level 5 on. */
+    @Internal
+    public static final KeyRange STORES = KeyRange.ofPrefix(SystemKeys.STORES.getBytes(UTF_8));
+
     private static final int MAX_NAME_BYTES = 4096;
     private static final byte[] DOCUMENTS = "/doc/".getBytes(UTF_8);
     private static final byte[] NODES = "@nodes/@nodes/".getBytes(UTF_8);
@@ -37,10 +43,12 @@ public record NamespaceUsage(long instances, long documents, long registryBytes,
     /** Adds a change in the number and size of the records at {@code key} to the sum of its namespace, if it has one. */
     public static void count(Map<String, NamespaceUsage> sums, byte[] key, long keys, long bytes) {
         DefaultLimit records = DefaultLimit.covering(key);
-        if (records == null || !RECORDS.contains(records)) {
+        if (records == null ? !STORES.contains(key) : !RECORDS.contains(records)) {
             return;
         }
-        int start = records.builtIn().range().from().length;
+        int start = records == null
+                ? STORES.from().length
+                : records.builtIn().range().from().length;
         int end = endOfNamespace(key, start);
         if (end < 0) {
             return;

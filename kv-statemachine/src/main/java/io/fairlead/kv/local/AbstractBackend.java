@@ -9,11 +9,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The threads and listeners of a backend. Threads start on first use. After a {@link #stop}, timers are dropped, but
  * tasks and callbacks still run, so that no future stays incomplete.
+ *
+ * <p>{@code local-N} owns watches, leases and locks, and never blocks. Application code runs on {@code callback-N}, a
+ * pool that grows while callbacks block. {@code lock-loss-N} reports lost locks without waiting for them. All outlive
+ * a restart of the member, which runs on {@code fairlead-restart}.
  *
  * <p><b>Threads:</b> any.
  */
@@ -32,15 +38,20 @@ public abstract class AbstractBackend implements Backend {
     };
 
     private final MemberThreads threads;
-    private final MemberWorker worker;
+    private final Worker worker;
     private final CallbackExecutor callbacks;
     private final ThreadPoolExecutor urgentCallbacks;
     private final Set<Listener> listeners = new LinkedHashSet<>();
     private volatile @Nullable RuntimeException stopCause;
 
     protected AbstractBackend(String threadPrefix) {
+        this(threadPrefix, standard -> standard);
+    }
+
+    /** {@code toWorker} may replace the standard worker with one that falls back on it. */
+    protected AbstractBackend(String threadPrefix, Function<Worker, Worker> toWorker) {
         threads = new MemberThreads(threadPrefix);
-        worker = new MemberWorker(threads.factory("local"));
+        worker = toWorker.apply(new MemberWorker(threads.factory("local")));
         callbacks = new CallbackExecutor(threads);
         urgentCallbacks = new ThreadPoolExecutor(
                 0, Integer.MAX_VALUE, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), threads.factory("lock-loss"));
@@ -92,9 +103,13 @@ public abstract class AbstractBackend implements Backend {
      * @param hadDiverged whether the old store differed from the majority although its files were intact
      */
     public final void notifyRestarted(boolean hadDiverged) {
+        notifyListeners(hadDiverged ? Listener::onRestartedAfterDivergence : Listener::onRestarted);
+    }
+
+    /** Calls each listener on the worker. */
+    protected final void notifyListeners(Consumer<Listener> event) {
         synchronized (listeners) {
-            listeners.forEach(listener ->
-                    worker.execute(hadDiverged ? listener::onRestartedAfterDivergence : listener::onRestarted));
+            listeners.forEach(listener -> worker.execute(() -> event.accept(listener)));
         }
     }
 

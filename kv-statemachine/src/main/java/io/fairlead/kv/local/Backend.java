@@ -13,6 +13,7 @@ import io.fairlead.raft.spi.Worker;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What maps, watches, leases and locks need from a store: a member in this process, or a connection to servers. It
@@ -44,6 +45,28 @@ public interface Backend {
     /** Reads at least the keys in the queue of a lock, possibly out of date and without their values. */
     default CompletionStage<KeyMap.Scan> scanQueue(ByteString prefix) {
         return scan(KeyRange.ofPrefix(prefix.toByteArray()), Long.MAX_VALUE, false);
+    }
+
+    /**
+     * Has the server follow a key in the queue of a lock. It reports only when the key is first or deleted.
+     *
+     * @param observer called on the worker, possibly after the cancellation
+     * @param onInterrupted called last, on the worker, if the caller is to start again
+     * @return the cancellation; null if the caller has to follow the queue itself
+     */
+    default @Nullable Runnable watchLock(
+            ByteString key, long createRevision, LockPositions.Observer observer, Runnable onInterrupted) {
+        return null;
+    }
+
+    /** Returns whether a write never takes effect after a later one, even if it has failed. */
+    default boolean ordersWrites() {
+        return false;
+    }
+
+    /** Returns for how long a holder from before a restore may still trust its lock; 0 or less if none can. */
+    default long lockDelayNanos() {
+        return 0;
     }
 
     /** See {@link KvStore#unchangedThrough}. */
@@ -132,6 +155,11 @@ public interface Backend {
         /** Called instead of {@link #onRestarted} if the old store may have returned wrong values and revisions. */
         default void onRestartedAfterDivergence() {
             onRestarted();
+        }
+
+        /** Called instead of {@link #onRestarted} if the cluster was restored or created again. */
+        default void onHistoryChanged() {
+            onRestartedAfterDivergence();
         }
 
         /** Called once, when the member is closed, is removed or has failed. Pending work must end with the cause. */

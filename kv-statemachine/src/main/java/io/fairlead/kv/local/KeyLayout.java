@@ -41,7 +41,8 @@ public sealed interface KeyLayout {
     /** Returns the layout on a server. A missing final slash is added, so that {@code a} and {@code ab} stay apart. */
     static Prefixed below(String keyPrefix) {
         String prefix = keyPrefix.endsWith("/") ? keyPrefix : keyPrefix + "/";
-        if (keyPrefix.isBlank() || prefix.startsWith(SystemKeys.ROOT)) {
+        if (keyPrefix.isBlank()
+                || (prefix.startsWith(SystemKeys.ROOT) && !prefix.matches(SystemKeys.STORES + "[^/]+/(?s:.+)"))) {
             throw new IllegalArgumentException("the key prefix must not be blank or start with " + SystemKeys.ROOT);
         }
         return new Prefixed(ByteString.copyFrom(Utf8.encode(prefix, "key prefix", MAX_NAME_BYTES)));
@@ -131,6 +132,31 @@ public sealed interface KeyLayout {
         /** Returns the key that exists while an import is incomplete. */
         public ByteString importKey() {
             return key("import");
+        }
+
+        /** Returns whether the store belongs to a namespace. */
+        public boolean hasNamespace() {
+            return prefix.startsWith(ByteString.copyFromUtf8(SystemKeys.STORES));
+        }
+
+        /** Names what a client needs a grant on. */
+        public String describeScope() {
+            String text = prefix.toStringUtf8();
+            int start = SystemKeys.STORES.length();
+            return hasNamespace()
+                    ? "the store " + text.substring(text.indexOf('/', start) + 1) + " in " + "the namespace "
+                            + text.substring(start, text.indexOf('/', start))
+                    : "the key prefix " + text + " (the client names no namespace)";
+        }
+
+        /** Returns the layout with this key prefix within a namespace. */
+        public Prefixed inNamespace(String namespace) {
+            if (namespace.isBlank() || hasNamespace()) {
+                throw new IllegalArgumentException(
+                        "the namespace must not be blank, and the key prefix must not name one too");
+            }
+            return below(SystemKeys.STORES + namespace.replace("%", "%25").replace("/", "%2F") + "/"
+                    + prefix.toStringUtf8());
         }
 
         @Override

@@ -34,7 +34,20 @@ public final class LocalLease {
     private final long id = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final long ttlNanos;
     private final LossNotice notice;
-    private final Backend.Listener stopListener = this::onStopped;
+    private final Backend.Listener stopListener = new Backend.Listener() {
+        // A backup may have this lease with the locks that it has since released, and without those that it holds.
+        @Override
+        public void onHistoryChanged() {
+            if (granted.isDone()) {
+                lose();
+            }
+        }
+
+        @Override
+        public void onStopped(RuntimeException cause) {
+            LocalLease.this.onStopped(cause);
+        }
+    };
     private final CompletableFuture<LocalLease> granted = new CompletableFuture<>();
     private final CompletableFuture<Void> revokeAttempted = new CompletableFuture<>();
     private final Set<Runnable> endListeners = new LinkedHashSet<>();

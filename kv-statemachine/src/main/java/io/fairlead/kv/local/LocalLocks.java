@@ -89,9 +89,9 @@ public final class LocalLocks {
         return views.computeIfAbsent(prefix, absent -> new LockQueueView(member, prefix));
     }
 
-    void stopObserving(ByteString prefix, long createRevision) {
+    void stopObserving(ByteString prefix, ByteString key, long createRevision, LockPositions.Observer observer) {
         LockQueueView view = views.get(prefix);
-        if (view != null && view.remove(createRevision)) {
+        if (view != null && view.remove(key, createRevision, observer)) {
             views.remove(prefix);
         }
     }

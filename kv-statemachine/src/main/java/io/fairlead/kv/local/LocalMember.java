@@ -62,17 +62,8 @@ public interface LocalMember extends Backend {
         return read(false, true, store -> store.unchangedThrough(range, after));
     }
 
-    /** On a server, any amount of other data may share the prefix. */
     @Override
     default CompletionStage<KeyMap.Scan> scanQueue(ByteString prefix) {
-        return read(false, true, store -> {
-            List<KeyValue> keys = new ArrayList<>();
-            KvResult result = store.scan(KeyRange.ofPrefix(prefix.toByteArray()), 0, found -> {
-                if (LockKeys.isInQueue(prefix, found.getKey())) {
-                    keys.add(found.toBuilder().clearValue().build());
-                }
-            });
-            return new KeyMap.Scan(keys, result.revision(), null);
-        });
+        return read(false, true, store -> LockPositions.scan(store, prefix));
     }
 }

@@ -74,6 +74,10 @@ final class LockAcquisition<T> implements Backend.Listener {
         LockClaim next = new LockClaim(locks, this, prefix, leasing, lease);
         if (isDecided) {
             next.withdraw();
+        } else if (member.lockDelayNanos() > 0) {
+            next.withdraw();
+            member.worker().schedule(member.lockDelayNanos(), this::attempt);
+            onWaiting();
         } else {
             claim = next;
             next.enqueue(!isOverdue);

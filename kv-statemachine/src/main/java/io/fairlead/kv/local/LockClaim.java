@@ -10,8 +10,10 @@ import io.fairlead.kv.proto.ResponseHeader;
 import io.fairlead.kv.proto.TxnRequest;
 import io.fairlead.kv.proto.TxnResponse;
 import io.fairlead.raft.spi.Worker;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One key in the queue of a lock, from its write to its removal. Callers outside this package get it when it holds the
@@ -32,9 +34,11 @@ public final class LockClaim {
     private final boolean ownsQueue;
     private final LossNotice notice;
     private final Runnable leaseListener = this::onLost;
+    private final Position position = new Position();
     private final CompletableFuture<Void> removed = new CompletableFuture<>();
     private LockLeasing.Written written = LockLeasing.Written.NO;
     private Worker.Timer watchTimer = () -> {};
+    private @Nullable Runnable remoteWatch;
     private boolean isWriting;
     private boolean isWithdrawn;
 
@@ -80,6 +84,11 @@ public final class LockClaim {
         return removed;
     }
 
+    /** Returns whether the {@link #release} found that someone else had removed the key. */
+    public boolean wasRemovedByOthers() {
+        return ticket.wasMissing();
+    }
+
     /** Writes the key. If the request does not wait, and can do without, it stays out of a queue that is not empty. */
     void enqueue(boolean waits) {
         if (!lease.isValid()) {
@@ -93,19 +102,26 @@ public final class LockClaim {
         if (waits || !ownsQueue) {
             append.addFailure(put);
         }
-        TxnRequest guarded = TxnRequest.newBuilder()
-                .addAllCompare(ticket.guards())
-                .addSuccess(RequestOp.newBuilder().setRequestTxn(append))
-                .build();
+        List<Compare> guards = ticket.guards();
+        TxnRequest guarded = guards.isEmpty()
+                ? append.build()
+                : TxnRequest.newBuilder()
+                        .addAllCompare(guards)
+                        .addSuccess(RequestOp.newBuilder().setRequestTxn(append))
+                        .build();
         isWriting = true;
-        WorkerSteps.after(member, member.write(KvCommand.Kind.TXN, guarded), this::onWriteResult, failure -> {
-            if (endWrite(LockLeasing.Written.UNKNOWN)) {
-                request.onFailure(failure);
-            }
-        });
+        WorkerSteps.after(
+                member,
+                member.write(KvCommand.Kind.TXN, guarded),
+                result -> onWriteResult(result, !guards.isEmpty()),
+                failure -> {
+                    if (endWrite(LockLeasing.Written.UNKNOWN)) {
+                        request.onFailure(failure);
+                    }
+                });
     }
 
-    private void onWriteResult(KvResult result) {
+    private void onWriteResult(KvResult result, boolean hasGuards) {
         if (result.isError()) {
             if (result.error() == KvError.LEASE_NOT_FOUND) {
                 lease.lose();
@@ -116,13 +132,13 @@ public final class LockClaim {
             return;
         }
         TxnResponse guarded = result.toMessage(ResponseHeader.getDefaultInstance(), TxnResponse.parser());
-        if (!guarded.getSucceeded()) {
+        if (hasGuards && !guarded.getSucceeded()) {
             if (endWrite(LockLeasing.Written.NO)) {
                 request.retry();
             }
             return;
         }
-        TxnResponse append = guarded.getResponses(0).getResponseTxn();
+        TxnResponse append = hasGuards ? guarded.getResponses(0).getResponseTxn() : guarded;
         if (append.getResponsesCount() == 0) {
             if (endWrite(LockLeasing.Written.NO)) {
                 request.onWaiting();
@@ -144,7 +160,7 @@ public final class LockClaim {
 
     private void onQueued(long revision, boolean wasEmpty) {
         createRevision = revision;
-        Position position = new Position();
+
         if (wasEmpty) {
             position.onFirst(revision);
         } else if (ownsQueue) {
@@ -153,11 +169,19 @@ public final class LockClaim {
         if (isWithdrawn) {
             return;
         }
-        Runnable observe = () -> locks.viewOf(prefix).add(ticket.key(), revision, position);
         if (wasEmpty && ownsQueue) {
-            watchTimer = member.worker().schedule(UNWATCHED_NANOS, observe);
+            watchTimer = member.worker().schedule(UNWATCHED_NANOS, this::observe);
         } else {
-            observe.run();
+            observe();
+        }
+    }
+
+    private void observe() {
+        if (!isWithdrawn) {
+            remoteWatch = member.watchLock(ticket.key(), createRevision, position, this::observe);
+            if (remoteWatch == null) {
+                locks.viewOf(prefix).add(ticket.key(), createRevision, position);
+            }
         }
     }
 
@@ -177,7 +201,10 @@ public final class LockClaim {
         var unused = notice.send();
         watchTimer.cancel();
         lease.removeEndListener(leaseListener);
-        locks.stopObserving(prefix, createRevision);
+        locks.stopObserving(prefix, ticket.key(), createRevision, position);
+        if (remoteWatch != null) {
+            remoteWatch.run();
+        }
         if (!isWriting) {
             removeKey();
         }
@@ -197,12 +224,12 @@ public final class LockClaim {
         return notice.send();
     }
 
-    private final class Position implements LockQueueView.Observer {
+    private final class Position implements LockPositions.Observer {
         @Override
         public void onFirst(long revision) {
             if (!lease.isValid()) {
                 onLost();
-            } else if (token == 0) {
+            } else if (token == 0 && !isWithdrawn) {
                 token = revision;
                 request.onAcquired(LockClaim.this);
             }

@@ -44,6 +44,11 @@ public interface LockLeasing {
 
         /** Removes the key, however many attempts that takes. The result completes normally after the first. */
         CompletionStage<Void> remove(Written written);
+
+        /** Returns whether the first attempt to remove the key found it deleted already. <b>Threads:</b> any. */
+        default boolean wasMissing() {
+            return false;
+        }
     }
 
     /** Whether the key of a ticket was written. */

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The lease outlives a request, so a write that commits after its request was withdrawn would hold the lock forever.
  * Each write therefore requires that the lease's <i>guard key</i> has not changed since it was sent, and withdrawing a
- * write with an unknown outcome changes that key.
+ * write with an unknown outcome changes that key. A backend that orders its writes needs no guard.
  *
  * <p>Keys are reused, because RocksDB would otherwise skip over the deleted key of every earlier request when it looks
  * for the first one. A failed write starts a new generation of keys, so that it cannot affect a later request.
@@ -86,7 +86,9 @@ final class SharedLeasing implements LockLeasing {
         private final int number;
         private final ByteString key;
         private final ByteString guardKey;
+        private final boolean needsGuard = !member.ordersWrites();
         private final CompletableFuture<Void> freed = new CompletableFuture<>();
+        private volatile boolean wasMissing;
 
         Slot(ByteString prefix, LocalLease lease) {
             this.prefix = prefix;
@@ -110,6 +112,9 @@ final class SharedLeasing implements LockLeasing {
 
         @Override
         public List<Compare> guards() {
+            if (!needsGuard) {
+                return List.of();
+            }
             return List.of(Compare.newBuilder()
                     .setKey(guardKey)
                     .setTarget(Compare.CompareTarget.MOD)
@@ -124,7 +129,7 @@ final class SharedLeasing implements LockLeasing {
                 free();
                 return freed;
             }
-            if (written == Written.UNKNOWN) {
+            if (written == Written.UNKNOWN && needsGuard) {
                 generation++;
                 writeUntilDone(
                         KvCommand.Kind.TXN,
@@ -138,6 +143,11 @@ final class SharedLeasing implements LockLeasing {
             return freed;
         }
 
+        @Override
+        public boolean wasMissing() {
+            return wasMissing;
+        }
+
         private void writeUntilDone(KvCommand.Kind kind, MessageLite request) {
             if (!lease.isValid()) {
                 free(); // The revocation of the lease removes the key.
@@ -148,6 +158,8 @@ final class SharedLeasing implements LockLeasing {
                     member.write(kind, request),
                     result -> {
                         if (WorkerSteps.isCleanedUp(result)) {
+                            // The response to a deletion of nothing has no field.
+                            wasMissing = !freed.isDone() && !result.isError() && result.body().length == 0;
                             free();
                         } else {
                             retry(kind, request);

@@ -33,4 +33,14 @@ public interface KeySpace {
         /** Receives one key's version. Returns false to stop the scan. */
         boolean visit(StoredVersion version);
     }
+
+    /** Returns whether a range has no live key now. */
+    default boolean isEmpty(KeyRange range) {
+        boolean[] isEmpty = {true};
+        scan(range, 0, false, version -> {
+            isEmpty[0] = false;
+            return false;
+        });
+        return isEmpty[0];
+    }
 }

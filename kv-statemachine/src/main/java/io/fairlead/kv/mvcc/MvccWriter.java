@@ -58,6 +58,7 @@ public final class MvccWriter implements KeySpace {
     private final KeyMetadataCache absent = new KeyMetadataCache(ABSENT_CACHE_BYTES);
 
     private final HotVersionCache hot = new HotVersionCache();
+    private final RangeSizeCache rangeSizes = new RangeSizeCache();
     private final ReadBuffers buffers = new ReadBuffers();
     private final StoredVersion found = new StoredVersion();
     private final byte[] revisionKey = new byte[Records.TOMBSTONE_KEY_BYTES];
@@ -460,6 +461,7 @@ public final class MvccWriter implements KeySpace {
             PendingVersion change = entry.getValue();
             if (change.isLive() != change.inDatabase) {
                 counted.add(new KeyCounts.Change(entry.getKey(), change.isLive() ? 1 : -1));
+                rangeSizes.onWritten(entry.getKey(), change.isLive() ? 1 : -1);
             }
         }
         if (!counted.isEmpty()) {
@@ -476,6 +478,7 @@ public final class MvccWriter implements KeySpace {
                 hot.put(entry.getKey(), change.serializedKeyValue(), change.sub);
             } else {
                 hot.remove(entry.getKey());
+                absent.markAbsent(change.keyHash);
             }
             if (change.isLive() && change.lease == 0) {
                 cache.put(change.keyHash, change.create, change.mod, change.version, change.sub);
@@ -593,6 +596,25 @@ public final class MvccWriter implements KeySpace {
             count += (change.isLive() ? 1 : 0) - (change.inDatabase ? 1 : 0);
         }
         return count;
+    }
+
+    @Override
+    public boolean isEmpty(KeyRange range) {
+        long stored = rangeSizes.sizeOf(range);
+        if (stored < 0) {
+            boolean isEmpty = KeySpace.super.isEmpty(range);
+            if (isEmpty && !range.isEmpty() && pendingChangesIn(range).isEmpty()) {
+                rangeSizes.addEmpty(range);
+            }
+            return isEmpty;
+        }
+        for (PendingVersion change : pendingChangesIn(range).values()) {
+            if (change.isLive()) {
+                return false;
+            }
+            stored -= change.inDatabase ? 1 : 0;
+        }
+        return stored == 0;
     }
 
     private NavigableMap<byte[], PendingVersion> pendingChangesIn(KeyRange range) {

@@ -1,6 +1,7 @@
 package io.fairlead.kv.table;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.Lease;
 import io.fairlead.kv.LeaseChange;
@@ -8,6 +9,7 @@ import io.fairlead.kv.auth.AttachedKeys;
 import io.fairlead.kv.internal.LeaseClock;
 import io.fairlead.kv.internal.StoredLease;
 import io.fairlead.kv.internal.StoredLease.Mode;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.mvcc.LeaseAttachmentListener;
 import io.fairlead.kv.rocks.BatchBuffer;
 import io.fairlead.kv.rocks.Family;
@@ -34,6 +36,9 @@ public final class LeaseTable implements LeaseAttachmentListener {
     /** The size of a holder, which is the SHA-256 hash of an API token. */
     public static final int HOLDER_BYTES = 32;
 
+    /** The only holder of a lease whose tokens have ended, and whose locks wait for its expiry. */
+    public static final ByteString ENDED_HOLDER = ByteString.copyFrom(new byte[HOLDER_BYTES]);
+
     private static final byte[] NOTHING = {};
 
     private final LeaseReader storedLeases;
@@ -41,6 +46,10 @@ public final class LeaseTable implements LeaseAttachmentListener {
     private final LimitTable limits;
     private final FeatureLevelTable featureLevel;
     private final LeaseClockTable clock;
+
+    /** Leases that were read from RocksDB and have not changed since. Every put with a lease looks it up. */
+    private final @Nullable StoredLease[] recent = new StoredLease[1_024];
+
     private final Map<Long, Optional<StoredLease>> changed = new HashMap<>();
     private final Set<Long> withChangedKeys = new HashSet<>();
     private boolean countsOwners;
@@ -69,7 +78,19 @@ public final class LeaseTable implements LeaseAttachmentListener {
     /** Finds a lease; null if there is none. */
     public @Nullable StoredLease find(long id) {
         Optional<StoredLease> change = changed.get(id);
-        return change != null ? change.orElse(null) : storedLeases.find(id);
+        if (change != null) {
+            return change.orElse(null);
+        }
+        StoredLease found = recent[slotOf(id)];
+        if (found == null || found.lease().id() != id) {
+            found = storedLeases.find(id);
+            recent[slotOf(id)] = found;
+        }
+        return found;
+    }
+
+    private int slotOf(long id) {
+        return Long.hashCode(id) & (recent.length - 1);
     }
 
     /** Creates a lease, whose ID must not be in use. */
@@ -125,6 +146,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
     public void put(StoredLease stored) {
         long id = stored.lease().id();
         changed.put(id, Optional.of(stored));
+        recent[slotOf(id)] = null;
         batch.put(Family.LEASE, LeaseRecords.encodeKey(id), LeaseRecords.encodeValue(stored));
     }
 
@@ -137,6 +159,7 @@ public final class LeaseTable implements LeaseAttachmentListener {
         leaseChanges.add(new LeaseChange(id, 0));
         limits.adjustLeaseCount(-1);
         changed.put(id, Optional.empty());
+        recent[slotOf(id)] = null;
         batch.delete(Family.LEASE, LeaseRecords.encodeKey(id), LeaseRecords.ID_BYTES);
     }
 
@@ -223,6 +246,16 @@ public final class LeaseTable implements LeaseAttachmentListener {
     public void markKeysDeletedUpTo(long id, byte[] last) {
         resumeLease = id;
         resumeKey = Arrays.copyOf(last, last.length + 1); // Exclude that key: its deletion may not be written yet.
+    }
+
+    /** Returns whether a lease without pending key changes has a lock request. */
+    public boolean hasLockRequest(long id) {
+        boolean[] found = {false};
+        storedLeases.scanKeys(id, NOTHING, key -> {
+            found[0] = LockPatterns.isRequest(UnsafeByteOperations.unsafeWrap(key), id);
+            return !found[0];
+        });
+        return found[0];
     }
 
     private KeyPage readAttachedKeysFrom(long id, byte[] from, int maxKeys, int maxBytes) {

@@ -87,6 +87,13 @@ public final class LimitTable implements KeyUsageTracker {
         if (enforcesQuotas()) {
             namespaceUsage.start(keys);
         }
+        if (countsStores()) {
+            namespaceUsage.startStores(keys);
+        }
+    }
+
+    private boolean countsStores() {
+        return featureLevel.supports(Feature.NAMESPACE_STORES);
     }
 
     /** Returns whether the feature level enables the quotas of namespaces and the shares of leases. */
@@ -106,7 +113,7 @@ public final class LimitTable implements KeyUsageTracker {
                 || NamespaceGrowth.atMost(write).keySet().stream().noneMatch(quotas::containsKey)) {
             return Optional.empty();
         }
-        for (var added : NamespaceGrowth.of(write, holds, key -> storedSize(keys, key.toByteArray()))
+        for (var added : NamespaceGrowth.of(write, holds, key -> storedSize(keys, key.toByteArray()), countsStores())
                 .entrySet()) {
             Limit quota = quotas.get(added.getKey());
             if (quota != null) {
@@ -324,6 +331,7 @@ public final class LimitTable implements KeyUsageTracker {
     @Override
     public boolean isTracked(byte[] key) {
         return DefaultLimit.covering(key) != null
+                || NamespaceUsage.STORES.contains(key)
                 || (!storedUsage.isEmpty() && !limits.covering(KeyRange.of(key)).isEmpty());
     }
 
@@ -351,6 +359,8 @@ public final class LimitTable implements KeyUsageTracker {
         DefaultLimit covering = DefaultLimit.covering(key);
         if (covering != null) {
             defaultUsage.add(covering, keys, bytes);
+            namespaceUsage.add(key, keys, bytes);
+        } else if (NamespaceUsage.STORES.contains(key) && countsStores()) {
             namespaceUsage.add(key, keys, bytes);
         }
         if (!storedUsage.isEmpty()) {

@@ -37,11 +37,14 @@ public final class NamespaceUsageTable {
 
     private boolean isCounted;
     private boolean isMarked;
+    private boolean countsStores;
 
     NamespaceUsageTable(KvDatabase db, BatchBuffer batch) {
         this.db = db;
         this.batch = batch;
-        isMarked = db.get(Family.META, COUNTED) != null;
+        byte[] mark = db.get(Family.META, COUNTED);
+        isMarked = mark != null;
+        countsStores = mark != null && mark[0] != 0;
         isCounted = isMarked;
     }
 
@@ -52,12 +55,25 @@ public final class NamespaceUsageTable {
         }
         isCounted = true;
         for (DefaultLimit records : NamespaceUsage.RECORDS) {
-            keys.scan(records.builtIn().range(), 0, true, version -> {
-                byte[] key = version.key();
-                add(key, 1, (long) key.length + version.valueLength());
-                return true;
-            });
+            count(keys, records.builtIn().range());
         }
+    }
+
+    /** Counts the keys of stores, unless that was done before. A restored database already has some. */
+    void startStores(KeySpace keys) {
+        if (!countsStores) {
+            countsStores = true;
+            count(keys, NamespaceUsage.STORES);
+            isMarked = false;
+        }
+    }
+
+    private void count(KeySpace keys, KeyRange range) {
+        keys.scan(range, 0, true, version -> {
+            byte[] key = version.key();
+            add(key, 1, (long) key.length + version.valueLength());
+            return true;
+        });
     }
 
     void add(byte[] key, long keys, long bytes) {
@@ -75,7 +91,7 @@ public final class NamespaceUsageTable {
     /** Adds the pending changes to the batch, which must be written before the next call of {@link #current}. */
     void writeChanges() {
         if (isCounted && !isMarked) {
-            batch.put(Family.META, COUNTED, new byte[1]);
+            batch.put(Family.META, COUNTED, new byte[] {(byte) (countsStores ? 1 : 0)});
             isMarked = true;
         }
         if (pending.isEmpty()) {

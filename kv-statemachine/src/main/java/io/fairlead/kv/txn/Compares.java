@@ -32,6 +32,11 @@ final class Compares {
                     ? isSatisfied(compare, version, operand)
                     : isSatisfiedByMissingKey(compare);
         }
+        if (compare.getTarget() == Compare.CompareTarget.CREATE
+                && compare.getResult() == Compare.CompareResult.EQUAL
+                && compare.getCreateRevision() == 0) {
+            return keySpace.isEmpty(range);
+        }
         boolean[] any = {false};
         boolean[] all = {true};
         keySpace.scan(range, 0, byValue, version -> {

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -32,7 +33,8 @@ public final class ClientBuilder {
 
     private final List<String> endpoints;
     private Supplier<ClientToken> token = () -> ClientToken.NONE;
-    private @Nullable SslContext tls;
+    private @Nullable ClientTls tls;
+    private @Nullable String namespace;
     private KeyLayout.Prefixed layout = KeyLayout.below(KeyLayout.DEFAULT_PREFIX);
     private Duration requestTimeout = BuilderChecks.DEFAULT_REQUEST_TIMEOUT;
     private Duration leaseTtl = BuilderChecks.DEFAULT_LEASE_TTL;
@@ -44,7 +46,7 @@ public final class ClientBuilder {
     }
 
     /**
-     * Sets the API token, which is needed when authentication is enabled. Revoking it ends the locks of this client.
+     * Sets the API token, which is needed when authentication is enabled. If it ends, the locks of this client expire.
      *
      * @param apiToken needs a grant on the key prefix
      * @return this builder
@@ -68,13 +70,14 @@ public final class ClientBuilder {
     }
 
     /**
-     * Uses TLS. Without this, {@code https} endpoints are verified with the JVM's trust store.
+     * Uses TLS. Without this, {@code https} endpoints are verified with the JVM's trust store. TLS files are
+     * read again for each connection.
      *
      * @param ca a PEM file with the authorities that sign the servers' certificates
      * @return this builder
      */
     public ClientBuilder tls(Path ca) {
-        tls = build(SslContextBuilder.forClient().trustManager(readable(ca)));
+        tls = new ClientTls(() -> build(SslContextBuilder.forClient().trustManager(readable(ca))));
         return this;
     }
 
@@ -87,10 +90,12 @@ public final class ClientBuilder {
      * @return this builder
      */
     public ClientBuilder tls(Path certificate, Path key, Path ca) {
-        PeerTls.requireMatch(certificate, key);
-        tls = build(SslContextBuilder.forClient()
-                .keyManager(readable(certificate), readable(key))
-                .trustManager(readable(ca)));
+        tls = new ClientTls(() -> {
+            PeerTls.requireMatch(certificate, key);
+            return build(SslContextBuilder.forClient()
+                    .keyManager(readable(certificate), readable(key))
+                    .trustManager(readable(ca)));
+        });
         return this;
     }
 
@@ -101,7 +106,30 @@ public final class ClientBuilder {
      * @return this builder
      */
     public ClientBuilder tls(SSLContext context) {
-        tls = PeerTls.wrap(context, true);
+        return tls(() -> context);
+    }
+
+    /**
+     * Uses TLS with settings that can be renewed.
+     *
+     * @param contexts called now and for each connection; if it throws later, the previous context is used
+     * @return this builder
+     */
+    public ClientBuilder tls(Supplier<SSLContext> contexts) {
+        tls = new ClientTls(() -> PeerTls.wrap(contexts.get(), true));
+        return this;
+    }
+
+    /**
+     * Puts the store into a namespace, whose grants and quota then apply. The {@linkplain #keyPrefix key prefix} names
+     * the store within it. This needs feature level 5.
+     *
+     * @param name by default, the store is outside all namespaces
+     * @return this builder
+     */
+    public ClientBuilder namespace(String name) {
+        BuilderChecks.require(!name.isBlank(), "the namespace must not be blank");
+        namespace = name;
         return this;
     }
 
@@ -164,13 +192,16 @@ public final class ClientBuilder {
                 .toList();
         Duration interval = Collections.max(List.of(
                 MIN_PROBE_INTERVAL, Collections.min(List.of(MAX_PROBE_INTERVAL, leaseTtl.dividedBy(PROBES_PER_TTL)))));
+        KeyLayout.Prefixed keys = namespace == null ? layout : layout.inNamespace(namespace);
         StoreProbe probe =
-                StoreProbe.newBuilder().setKeyPrefixBytes(layout.prefix()).build();
+                StoreProbe.newBuilder().setKeyPrefixBytes(keys.prefix()).build();
+        Supplier<SslContext> byDefault = () -> build(SslContextBuilder.forClient());
         StoreClient client = new StoreClient(
-                layout,
+                keys,
                 new ServerSelector.Options(parsed, probe, interval, requestTimeout),
-                usesTls && tls == null ? build(SslContextBuilder.forClient()) : tls,
-                token.get());
+                Objects.requireNonNullElse(tls, usesTls && tls == null ? new ClientTls(byDefault) : byDefault),
+                token.get(),
+                leaseTtl);
         return new FairleadStore(client, leaseTtl, instanceName);
     }
 

@@ -53,7 +53,8 @@ final class Failures {
             case NO_SPACE, CAPACITY_EXCEEDED -> Reason.NO_SPACE;
             case COMPACTED -> Reason.COMPACTED;
             case LEASE_NOT_FOUND -> Reason.EXPIRED;
-            case LEADER_CHANGED -> Reason.UNAVAILABLE;
+            case LEADER_CHANGED, WRITE_SKIPPED -> Reason.UNAVAILABLE;
+            case RESULT_DROPPED -> Reason.OVERLOADED;
             case CORRUPT -> Reason.FAILED;
             default -> Reason.REJECTED;
         };

@@ -68,6 +68,19 @@ public final class FencedLock implements AutoCloseable {
     }
 
     /**
+     * Works like {@link #close}, and reports if the work under the lock was not protected to its end.
+     *
+     * @throws IllegalMonitorStateException if the lock was lost or already released
+     */
+    public void closeOrThrow() {
+        boolean wasHeld = isHeld();
+        close();
+        if (!wasHeld || claim.wasRemovedByOthers()) {
+            throw new IllegalMonitorStateException("the lock with the token " + token + " was lost before its release");
+        }
+    }
+
+    /**
      * Releases the lock without blocking.
      *
      * @return completes when {@link #close} would return

@@ -101,7 +101,7 @@ final class Locks {
 
     ReentrantFencedLock reentrant(String name) {
         var unused = prefixOf(name);
-        return new ReentrantFencedLock(this, name, reentrantHolds);
+        return new ReentrantFencedLock(this, name, reentrantHolds, false);
     }
 
     CompletableFuture<Optional<FencedLock>> tryLockAsync(String name, Duration timeout) {

@@ -114,6 +114,11 @@ final class PendingRequests<C> {
             owner.retryLater(this);
         }
 
+        /** Gives up the attempt of a write, and returns whether it may still have an effect. */
+        boolean abandon() {
+            return true;
+        }
+
         /** Explains a timeout of which nothing else is known. */
         String describeSilence() {
             return "no quorum has answered";
@@ -134,7 +139,8 @@ final class PendingRequests<C> {
 
         /** Ends a request that was removed, so that no further attempt can start. */
         private void abort(StoreException cause) {
-            result.completeExceptionally(writes && !isWaiting ? Failures.withUnknownOutcome(cause) : cause);
+            result.completeExceptionally(
+                    writes && !isWaiting && abandon() ? Failures.withUnknownOutcome(cause) : cause);
         }
     }
 

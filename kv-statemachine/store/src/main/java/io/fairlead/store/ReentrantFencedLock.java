@@ -24,16 +24,26 @@ public final class ReentrantFencedLock implements Lock {
     private final Locks locks;
     private final String name;
     private final Map<Owner, Hold> holds;
+    private final boolean throwsIfLost;
 
     /** A thread that has lost a lock keeps its hold while another one acquires it, so the thread is part of the key. */
     record Owner(String name, Thread thread) {}
 
     record Hold(FencedLock lock, long count) {}
 
-    ReentrantFencedLock(Locks locks, String name, Map<Owner, Hold> holds) {
+    ReentrantFencedLock(Locks locks, String name, Map<Owner, Hold> holds, boolean throwsIfLost) {
+        this.throwsIfLost = throwsIfLost;
         this.locks = locks;
         this.name = name;
         this.holds = holds;
+    }
+
+    /**
+     * {@return the same lock, whose last {@link #unlock} throws an {@link IllegalMonitorStateException} if it was lost}
+     * The thread can then lock it again.
+     */
+    public ReentrantFencedLock throwingIfLost() {
+        return new ReentrantFencedLock(locks, name, holds, true);
     }
 
     @Override
@@ -63,7 +73,11 @@ public final class ReentrantFencedLock implements Lock {
             holds.put(owner(), new Hold(hold.lock(), hold.count() - 1));
         } else {
             holds.remove(owner());
-            hold.lock().close();
+            if (throwsIfLost) {
+                hold.lock().closeOrThrow();
+            } else {
+                hold.lock().close();
+            }
         }
     }
 

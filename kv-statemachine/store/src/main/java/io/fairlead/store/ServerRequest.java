@@ -11,15 +11,18 @@ import io.fairlead.store.client.CallStatus;
 import io.fairlead.store.client.ServerSelector;
 import io.fairlead.store.client.ServerSelector.Selection;
 import io.fairlead.store.client.UnaryCall;
-import java.util.Optional;
+import io.fairlead.store.client.WriteSession;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
-/** An operation on a server. A write is sent again only if it has certainly had no effect. <b>Threads:</b> any. */
-final class ServerRequest<T> extends PendingRequests.Request<Selection, T> implements UnaryCall.Listener {
+/** An operation on a server. A write without a number is sent again only if it has certainly had no effect. <b>Threads:</b> any. */
+final class ServerRequest<T> extends PendingRequests.Request<Selection, T>
+        implements UnaryCall.Listener, WriteSession.Listener {
     private final ServerSelector servers;
     private final MessageLite request;
     private final Function<StoreResult, T> ofResult;
     private final Function<KvResult, T> ofRejection;
+    private volatile WriteSession.@Nullable Write numbered;
 
     ServerRequest(
             PendingRequests<Selection> owner,
@@ -52,7 +55,19 @@ final class ServerRequest<T> extends PendingRequests.Request<Selection, T> imple
 
     @Override
     void attempt(Selection server) {
-        server.rejection().ifPresentOrElse(this::onRejected, () -> server.start(new UnaryCall(request, this)));
+        if (server.rejection().isPresent()) {
+            onRejected(server.rejection().get());
+        } else if (request instanceof StoreWrite write && servers.writes().isEnabled()) {
+            numbered = servers.writes().submit(write, this);
+        } else {
+            server.start(new UnaryCall(request, this));
+        }
+    }
+
+    @Override
+    boolean abandon() {
+        WriteSession.Write write = numbered;
+        return write == null || write.abandon();
     }
 
     @Override
@@ -62,27 +77,35 @@ final class ServerRequest<T> extends PendingRequests.Request<Selection, T> imple
 
     @Override
     public void onFailed(CallStatus status) {
-        Optional<KvResult> rejection = status.toRejection();
-        String message = status.message().replace("etcdserver: ", "");
-        if (rejection.isPresent()) {
-            onRejected(rejection.get());
-        } else if (status.code() == CallStatus.INVALID_ARGUMENT) {
-            fail(new StoreException(Reason.REJECTED, message));
+        if (status.isRefusal()) {
+            onRefused(status);
         } else if (status.code() == CallStatus.RESOURCE_EXHAUSTED) {
-            boolean isTooLarge = message.contains("larger than max");
-            // The transport and proxies can also end a call that is already running.
-            boolean isRefusal = isTooLarge || status.message().startsWith("etcdserver: ");
-            fail(new StoreException(
-                    isTooLarge ? Reason.TOO_LARGE : Reason.OVERLOADED, writes && !isRefusal, message, null));
+            fail(toException(status, writes));
         } else {
             servers.check();
-            StoreException failure = new StoreException(Reason.UNAVAILABLE, message);
             if (writes && status.code() != CallStatus.ABORTED) {
-                fail(Failures.withUnknownOutcome(failure));
+                fail(toException(status, true));
             } else {
-                retry(failure);
+                retry(toException(status, false));
             }
         }
+    }
+
+    @Override
+    public void onRefused(CallStatus status) {
+        status.toRejection()
+                .ifPresentOrElse(
+                        this::onRejected, () -> fail(toException(status, status.code() == CallStatus.UNKNOWN)));
+    }
+
+    private static StoreException toException(CallStatus status, boolean isOutcomeUnknown) {
+        Reason reason = switch (status.code()) {
+            case CallStatus.INVALID_ARGUMENT -> Reason.REJECTED;
+            case CallStatus.RESOURCE_EXHAUSTED -> status.isTooLarge() ? Reason.TOO_LARGE : Reason.OVERLOADED;
+            default -> Reason.UNAVAILABLE;
+        };
+        StoreException failure = new StoreException(reason, status.message().replace("etcdserver: ", ""));
+        return isOutcomeUnknown ? Failures.withUnknownOutcome(failure) : failure;
     }
 
     private void onRejected(KvResult rejection) {

@@ -5,6 +5,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.local.AbstractBackend;
 import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.remote.ReplicationState;
+import io.fairlead.raft.spi.Worker;
 import io.fairlead.store.StoreException.Reason;
 import io.netty.util.concurrent.FastThreadLocal;
 import io.netty.util.concurrent.GlobalEventExecutor;
@@ -13,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /** What is behind a {@link FairleadStore}: a member or a client. <b>Threads:</b> any. Only closing blocks. */
 abstract class StoreBackend extends AbstractBackend {
@@ -33,7 +35,11 @@ abstract class StoreBackend extends AbstractBackend {
     volatile long listingLimit = Runtime.getRuntime().maxMemory() / 6;
 
     StoreBackend(KeyLayout layout) {
-        super(THREAD_PREFIX);
+        this(layout, standard -> standard);
+    }
+
+    StoreBackend(KeyLayout layout, Function<Worker, Worker> toWorker) {
+        super(THREAD_PREFIX, toWorker);
         this.layout = layout;
     }
 

@@ -1,5 +1,6 @@
 package io.fairlead.store;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.fairlead.kv.KeyRange;
 import io.fairlead.kv.KvCommand;
@@ -7,6 +8,7 @@ import io.fairlead.kv.KvResult;
 import io.fairlead.kv.local.Backend;
 import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.local.KeyMap;
+import io.fairlead.kv.local.LockPositions;
 import io.fairlead.kv.proto.AddRequest;
 import io.fairlead.kv.proto.AtomicWriteRequest;
 import io.fairlead.kv.proto.DeleteRangeRequest;
@@ -15,6 +17,7 @@ import io.fairlead.kv.proto.LeaseGrantRequest;
 import io.fairlead.kv.proto.LeaseRevokeRequest;
 import io.fairlead.kv.proto.RangeRequest;
 import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.remote.LockWatch;
 import io.fairlead.kv.remote.ReplicationState;
 import io.fairlead.kv.remote.ServerState;
 import io.fairlead.kv.remote.StoreRead;
@@ -25,16 +28,19 @@ import io.fairlead.kv.remote.StoreWrite;
 import io.fairlead.store.StoreException.Reason;
 import io.fairlead.store.client.Connector;
 import io.fairlead.store.client.Endpoint;
+import io.fairlead.store.client.LoopWorker;
 import io.fairlead.store.client.RemoteWatches;
 import io.fairlead.store.client.ServerSelector;
 import io.fairlead.store.client.ServerSelector.Selection;
 import io.netty.handler.ssl.SslContext;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -55,6 +61,7 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
     private static final int CHECKS_BETWEEN_WARNINGS = 60;
 
     private final ClientToken token;
+    private final Duration leaseTtl;
     private final Connector connector;
     private final RemoteWatches watches;
     private final ServerSelector servers;
@@ -68,13 +75,19 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
 
     // Written by the event loop.
     private volatile ServerState state = ServerState.getDefaultInstance();
+    private volatile long locksSafeNanos = System.nanoTime();
     private @Nullable Endpoint server;
 
     StoreClient(
-            KeyLayout.Prefixed layout, ServerSelector.Options options, @Nullable SslContext tls, ClientToken token) {
-        super(layout);
+            KeyLayout.Prefixed layout,
+            ServerSelector.Options options,
+            Supplier<SslContext> tls,
+            ClientToken token,
+            Duration leaseTtl) {
+        super(layout, standard -> new LoopWorker(THREAD_PREFIX + "io", standard));
+        this.leaseTtl = leaseTtl;
         this.token = token;
-        connector = new Connector(THREAD_PREFIX + "io", tls, token::current, urgentCallbacks());
+        connector = new Connector((LoopWorker) worker(), tls, token::current, urgentCallbacks());
         watches = new RemoteWatches(connector, this::toException, this::noteRevision);
         servers = new ServerSelector(connector, options, watches, this);
         requests = new PendingRequests<>(
@@ -93,7 +106,7 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
                         CHECK_NANOS,
                         () -> callbacks().execute(() -> {
                             if (token.reload()) {
-                                watches.onTokenChanged();
+                                servers.onTokenChanged();
                                 notifyRestarted(false);
                             }
                             String problem = problem();
@@ -114,12 +127,23 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
         state = next.hasReplication()
                 ? next
                 : next.toBuilder().setReplication(previous.getReplication()).build();
+        if (isOtherHistory || (server == null && next.getIsRestored() && next.hasHistoryAgeMillis())) {
+            locksSafeNanos = System.nanoTime()
+                    + leaseTtl.minusMillis(next.getHistoryAgeMillis()).toNanos();
+            long millis = TimeUnit.NANOSECONDS.toMillis(lockDelayNanos());
+            if (millis > 0) {
+                callbacks()
+                        .execute(() -> LOG.warn(
+                                "all locks count as busy for {} ms, because holders from before the restore or wipe may still trust them",
+                                millis));
+            }
+        }
         if (isOtherHistory) {
             revision.set(0);
-            notifyRestarted(true);
+            notifyListeners(Listener::onHistoryChanged);
             callbacks()
                     .execute(() -> LOG.warn(
-                            "the cluster was restored or created again, or the endpoints belong to different clusters; watches start with a new snapshot: server={}",
+                            "the cluster was restored or created again, or the endpoints belong to different clusters; locks are lost, and watches start with a new snapshot: server={}",
                             selected));
         }
         noteRevision(next.getRevision());
@@ -256,6 +280,28 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
     }
 
     @Override
+    public @Nullable Runnable watchLock(
+            ByteString key, long createRevision, LockPositions.Observer observer, Runnable onInterrupted) {
+        return watches.watchLock(
+                LockWatch.newBuilder()
+                        .setKey(key)
+                        .setCreateRevision(createRevision)
+                        .build(),
+                firstAt -> worker().execute(firstAt == 0 ? observer::onDeleted : () -> observer.onFirst(firstAt)),
+                () -> worker().execute(onInterrupted));
+    }
+
+    @Override
+    public boolean ordersWrites() {
+        return servers.writes().isEnabled();
+    }
+
+    @Override
+    public long lockDelayNanos() {
+        return locksSafeNanos - System.nanoTime();
+    }
+
+    @Override
     public RuntimeException toException(KvResult error) {
         return switch (error.error()) {
             case USER_EMPTY ->
@@ -265,8 +311,8 @@ final class StoreClient extends StoreBackend implements ServerSelector.Listener 
             case PERMISSION_DENIED ->
                 new StoreException(
                         Reason.DENIED,
-                        "permission denied: the token needs a grant on the key prefix "
-                                + ((KeyLayout.Prefixed) layout).prefix().toStringUtf8());
+                        "permission denied: the token needs a grant on "
+                                + ((KeyLayout.Prefixed) layout).describeScope());
             case NO_SPACE ->
                 new StoreException(
                         Reason.NO_SPACE, "the servers are full: remove entries, or raise --quota-backend-bytes");

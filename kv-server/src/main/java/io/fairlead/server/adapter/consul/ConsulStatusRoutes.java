@@ -3,13 +3,13 @@ package io.fairlead.server.adapter.consul;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.api.http.WebRequest;
 import io.fairlead.server.api.http.WebResponse;
 import io.fairlead.server.common.Json;
 import io.fairlead.server.replica.Replica;
 import io.fairlead.server.replica.Replica.Freshness;
 import io.fairlead.server.service.registry.Node;
-import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
@@ -38,10 +38,9 @@ record ConsulStatusRoutes(Replica replica, CallingHosts hosts, String datacenter
     }
 
     private static String host(Member member) {
-        String host = member.getPeerURLsCount() == 0 || member.getPeerURLs(0).startsWith("unix")
-                ? null
-                : URI.create(member.getPeerURLs(0)).getHost();
-        return host == null ? "127.0.0.1" : host;
+        return HostPort.firstTcp(member.getPeerURLsList())
+                .map(HostPort::urlHost)
+                .orElse("127.0.0.1");
     }
 
     private CompletionStage<WebResponse> leader(WebRequest request) {

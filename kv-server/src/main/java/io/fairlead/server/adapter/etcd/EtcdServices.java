@@ -30,14 +30,20 @@ public final class EtcdServices {
         SessionLeases sessions = new SessionLeases(leases);
         new KvService(replica, responder, new StreamedResponses(replica, responder), limits.maxTxnOps()).addTo(rpcs);
         new RangeStreamService(replica, responder).addTo(rpcs);
-        new WatchService(replica, responder, limits.maxMessageBytes()).addTo(rpcs);
+        WatchService watches = new WatchService(replica, responder, limits.maxMessageBytes());
+        watches.addTo(rpcs);
         new LeaseService(replica, responder, leases).addTo(rpcs);
         new LockService(queue, kv, sessions).addTo(rpcs);
         new ElectionService(queue, kv, sessions, new ElectionObservers(replica, queue, responder)).addTo(rpcs);
         new ClusterService(replica, responder, authenticator).addTo(rpcs);
         new MaintenanceService(replica, responder, authenticator).addTo(rpcs);
         new SnapshotService(replica).addTo(rpcs);
-        new StoreService(replica, new StoreWrites(replica, leases, limits.maxTxnOps())).addTo(rpcs);
+        new StoreService(
+                        replica,
+                        new StoreWrites(replica, leases, limits.maxTxnOps()),
+                        watches,
+                        new StoreLockWatches(replica))
+                .addTo(rpcs);
         new AuthService(replica, responder, authenticator).addTo(rpcs);
     }
 

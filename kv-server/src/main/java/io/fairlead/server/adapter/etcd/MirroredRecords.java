@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.proto.PutRequest;
 import io.fairlead.kv.proto.RequestOp;
@@ -39,9 +40,7 @@ final class MirroredRecords {
 
     /** Returns the put of a record's copy, and any other put unchanged. */
     static PutRequest redirect(PutRequest put) {
-        return isRecord(put.getKey())
-                ? put.toBuilder().setKey(copyOf(put.getKey())).build()
-                : put;
+        return isRedirected(put) ? put.toBuilder().setKey(copyOf(put.getKey())).build() : put;
     }
 
     /** Writes a transaction, with copies in the place of records. */
@@ -71,9 +70,17 @@ final class MirroredRecords {
 
     private static boolean writesRecord(RequestOp op) {
         return op.hasRequestPut()
-                ? isRecord(op.getRequestPut().getKey())
+                ? isRedirected(op.getRequestPut())
                 : op.getRequestDeleteRange().getRangeEnd().isEmpty()
-                        && isRecord(op.getRequestDeleteRange().getKey());
+                        && (isRecord(op.getRequestDeleteRange().getKey())
+                                || LockPatterns.isStoreRequest(
+                                        op.getRequestDeleteRange().getKey()));
+    }
+
+    /** The copy of a store's lock request has no lease, and would hold the lock forever. */
+    private static boolean isRedirected(PutRequest put) {
+        return isRecord(put.getKey())
+                || (put.getLease() == 0 && !put.getIgnoreLease() && LockPatterns.isStoreRequest(put.getKey()));
     }
 
     private static boolean isRecord(ByteString key) {
@@ -86,6 +93,10 @@ final class MirroredRecords {
     }
 
     private static ByteString copyOf(ByteString key) {
-        return COPIES.concat(key.substring(SystemKeys.ROOT.length()));
+        // A lock stays below its key prefix, which may be all that the mirror can write.
+        return isRecord(key)
+                ? COPIES.concat(key.substring(SystemKeys.ROOT.length()))
+                : ByteString.copyFromUtf8(
+                        key.toStringUtf8().replaceFirst("/locks(/[^/]*/[^/]*)$", "/mirrored-locks$1"));
     }
 }

@@ -4,17 +4,24 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.fairlead.kv.Feature;
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.KvCommand;
 import io.fairlead.kv.KvResult;
 import io.fairlead.kv.KvStore;
 import io.fairlead.kv.auth.Need;
+import io.fairlead.kv.internal.StoreClientState;
+import io.fairlead.kv.internal.StoreHistory;
 import io.fairlead.kv.local.KeyLayout;
 import io.fairlead.kv.proto.RangeRequest;
+import io.fairlead.kv.proto.TxnRequest;
+import io.fairlead.kv.remote.CallError;
 import io.fairlead.kv.remote.ServerState;
 import io.fairlead.kv.remote.StoreProbe;
 import io.fairlead.kv.remote.StoreRead;
 import io.fairlead.kv.remote.StoreRenewal;
 import io.fairlead.kv.remote.StoreResult;
 import io.fairlead.kv.remote.StoreWrite;
+import io.fairlead.kv.remote.StreamRequest;
+import io.fairlead.kv.remote.StreamResponse;
 import io.fairlead.server.common.Failures;
 import io.fairlead.server.replica.Caller;
 import io.fairlead.server.replica.Replica;
@@ -25,6 +32,7 @@ import io.fairlead.server.rpc.Code;
 import io.fairlead.server.rpc.RpcError;
 import io.fairlead.server.rpc.Rpcs;
 import io.fairlead.server.rpc.Unary;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
@@ -32,7 +40,7 @@ import java.util.function.BiFunction;
  * What clients of {@code fairlead-store} need beyond etcd's API: counters, entries with their own lease, pages without a
  * count, and errors that say whether a write can be sent again. {@code store.proto} describes the calls.
  */
-record StoreService(Replica replica, StoreWrites writes) {
+record StoreService(Replica replica, StoreWrites writes, WatchService watches, StoreLockWatches locks) {
     static final String SERVICE = "fairlead.store.Store/";
 
     /** A client has a page in memory several times while it decodes it. */
@@ -46,15 +54,17 @@ record StoreService(Replica replica, StoreWrites writes) {
                 ServerState.getDefaultInstance(),
                 method(this::probe));
         rpcs.unary(SERVICE + "Read", StoreRead.getDefaultInstance(), result, method(this::read));
-        rpcs.unary(
-                SERVICE + "Renew",
-                StoreRenewal.getDefaultInstance(),
-                result,
-                method((caller, request) ->
-                        replica.renew(caller, request.getLease()).thenApply(StoreService::number)));
+        rpcs.unary(SERVICE + "Renew", StoreRenewal.getDefaultInstance(), result, method(this::renew));
+        rpcs.streaming(
+                SERVICE + "Session",
+                StreamRequest.getDefaultInstance(),
+                StreamResponse.getDefaultInstance(),
+                (caller, responses) -> new StoreSession(this, caller, responses));
         rpcs.unary(SERVICE + "Write", StoreWrite.getDefaultInstance(), result, method((caller, request) -> {
-            requireFeature();
-            return writes.write(caller, request).thenApply(StoreService::resultOf);
+            require(replica, Feature.STORE_CLIENTS);
+            return request.hasNumber()
+                    ? new NumberedWrites(this, caller).write(request)
+                    : writes.write(caller, request).thenApply(StoreService::resultOf);
         }));
         rpcs.setMaxRequestBytes(SERVICE + "Write", replica.admission().sizes().storeUpdateBytes());
     }
@@ -75,7 +85,18 @@ record StoreService(Replica replica, StoreWrites writes) {
         };
     }
 
-    private static RpcError errorOf(Throwable failure) {
+    CompletionStage<StoreResult> renew(Caller caller, StoreRenewal request) {
+        return replica.renew(caller, request.getLease()).thenApply(StoreService::number);
+    }
+
+    static CallError toProto(RpcError error) {
+        return CallError.newBuilder()
+                .setCode(error.code().number())
+                .setMessage(error.message())
+                .build();
+    }
+
+    static RpcError errorOf(Throwable failure) {
         RpcError error = EtcdErrors.of(failure);
         if (!(Failures.unwrap(failure) instanceof ReplicaException known)) {
             return error;
@@ -96,14 +117,14 @@ record StoreService(Replica replica, StoreWrites writes) {
         return new RequestException(new RpcError(Code.ABORTED, message));
     }
 
-    private void requireFeature() {
-        if (!replica.supports(Feature.STORE_CLIENTS)) {
-            throw notReady("the store needs feature level " + Feature.STORE_CLIENTS.level() + ": upgrade all members");
+    static void require(Replica replica, Feature feature) {
+        if (!replica.supports(feature)) {
+            throw notReady("the store needs feature level " + feature.level() + ": upgrade all members");
         }
     }
 
     /** No rate limit applies, because a client that cannot find a server loses its locks. */
-    private CompletionStage<ServerState> probe(Caller caller, StoreProbe request) {
+    CompletionStage<ServerState> probe(Caller caller, StoreProbe request) {
         KeyLayout.Prefixed layout;
         try {
             layout = KeyLayout.below(request.getKeyPrefix());
@@ -116,20 +137,40 @@ record StoreService(Replica replica, StoreWrites writes) {
         KeyRange range = KeyRange.ofPrefix(layout.prefix().toByteArray());
         Need need = new Need.OnRange(range, (rights, attached) -> rights.mayReadAny(range));
         return replica.read(caller, Need.NOTHING, Freshness.LINEARIZABLE, Length.SHORT, store -> store)
-                .thenCompose(store -> replica.require(caller, need).thenApply(allowed -> describe(store, layout)))
+                .thenCompose(store -> {
+                    require(replica, layout.hasNamespace() ? Feature.NAMESPACE_STORES : Feature.STORE_CLIENTS);
+                    return replica.require(caller, need)
+                            .thenCompose(allowed -> fixTokenOffset(store))
+                            .thenApply(any -> describe(store, layout));
+                })
                 .thenCompose(state -> replica.replication()
                         .handle((members, failure) ->
                                 (failure == null ? state.setReplication(members) : state).build()));
     }
 
+    private CompletionStage<?> fixTokenOffset(KvStore store) {
+        return store.clientState().awaitsCommand()
+                ? replica.writeUnaudited(KvCommand.Kind.TXN, TxnRequest.getDefaultInstance())
+                : CompletableFuture.completedFuture(true);
+    }
+
     private ServerState.Builder describe(KvStore store, KeyLayout.Prefixed layout) {
-        requireFeature();
         if (store.storedSize(layout.importKey()) > 0) {
             throw notReady("an import is running or was interrupted: let 'kvctl store import' finish");
         }
         ServerState.Builder state = ServerState.newBuilder()
                 .setRevision(store.currentRevision())
-                .setHistoryId(store.history().id());
+                .setHistoryId(store.history().id())
+                .setIsRestored(store.history().origin() == StoreHistory.Origin.RESTORED)
+                .setIsLeader(replica.leaderTerm() != 0)
+                .setTerm(replica.term());
+        StoreClientState stored = store.clientState();
+        if (replica.supports(Feature.NUMBERED_WRITES)) {
+            state.setNumberedWrites(stored.numberedWrites());
+        }
+        if (stored.startMillis() > 0) {
+            state.setHistoryAgeMillis(Math.max(0, System.currentTimeMillis() - stored.startMillis()));
+        }
         try {
             var unused = store.scan(
                     KeyRange.of(layout.tokenOffsetKey().toByteArray()),
@@ -139,7 +180,7 @@ record StoreService(Replica replica, StoreWrites writes) {
         } catch (NumberFormatException e) {
             throw notReady("the value of " + layout.tokenOffsetKey().toStringUtf8() + " is not a number");
         }
-        return state;
+        return state.setTokenOffset(Math.max(state.getTokenOffset(), stored.tokenOffset()));
     }
 
     private CompletionStage<StoreResult> read(Caller caller, StoreRead read) {
@@ -177,7 +218,7 @@ record StoreService(Replica replica, StoreWrites writes) {
                 });
     }
 
-    private static StoreResult resultOf(KvResult result) {
+    static StoreResult resultOf(KvResult result) {
         if (result.isError()) {
             throw new RequestException(EtcdErrors.of(result));
         }

@@ -28,6 +28,7 @@ import java.util.concurrent.CompletionStage;
 /** Validates the writes of {@link StoreService}, and proposes them. An invalid one causes a {@link RequestException}. */
 record StoreWrites(Replica replica, LeaseOperations leases, int maxTxnOps) {
     private static final ByteString SYSTEM_KEYS = ByteString.copyFromUtf8(SystemKeys.ROOT);
+    private static final ByteString STORE_KEYS = ByteString.copyFromUtf8(SystemKeys.STORES);
 
     CompletionStage<KvResult> write(Caller caller, StoreWrite write) {
         return switch (write.getCommandCase()) {
@@ -93,13 +94,17 @@ record StoreWrites(Replica replica, LeaseOperations leases, int maxTxnOps) {
                                 .build()));
     }
 
+    private static boolean isUserKey(ByteString key) {
+        return !key.startsWith(SYSTEM_KEYS) || key.startsWith(STORE_KEYS);
+    }
+
     private static boolean concernsOneUserKey(RequestOp operation) {
         return switch (operation.getRequestCase()) {
             case REQUEST_PUT ->
-                !operation.getRequestPut().getKey().startsWith(SYSTEM_KEYS)
+                isUserKey(operation.getRequestPut().getKey())
                         && !operation.getRequestPut().getIgnoreValue();
             case REQUEST_DELETE_RANGE ->
-                !operation.getRequestDeleteRange().getKey().startsWith(SYSTEM_KEYS)
+                isUserKey(operation.getRequestDeleteRange().getKey())
                         && operation.getRequestDeleteRange().getRangeEnd().isEmpty();
             case REQUEST_RANGE ->
                 operation.getRequestRange().getRangeEnd().isEmpty()

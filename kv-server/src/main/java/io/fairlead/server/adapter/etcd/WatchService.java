@@ -50,7 +50,11 @@ final class WatchService {
                 "etcdserverpb.Watch/Watch",
                 WatchRequest.getDefaultInstance(),
                 WatchResponse.getDefaultInstance(),
-                (caller, responses) -> new WatchCall(replica, caller, responses));
+                this::open);
+    }
+
+    Requests<WatchRequest> open(Caller caller, Responses responses) {
+        return new WatchCall(replica, caller, responses);
     }
 
     private WatchSpec specOf(WatchCreateRequest request) {

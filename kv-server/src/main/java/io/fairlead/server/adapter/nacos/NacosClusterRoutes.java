@@ -5,10 +5,10 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fairlead.kv.proto.Member;
+import io.fairlead.server.HostPort;
 import io.fairlead.server.api.http.WebException;
 import io.fairlead.server.members.PeerHttpHandler;
 import io.fairlead.server.replica.Replica;
-import java.net.URI;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -149,14 +149,11 @@ final class NacosClusterRoutes {
 
     /** Without a port for Nacos, the client port serves it. A member that has never started has no address. */
     private Node node(Member member, int nacosPort, boolean isUp) {
-        Optional<URI> url = member.getClientURLsList().stream()
-                .map(URI::create)
-                .filter(one -> one.getHost() != null)
-                .findFirst();
+        Optional<HostPort> url = HostPort.firstTcp(member.getClientURLsList());
         return new Node(
                 member,
-                url.map(URI::getHost).orElse(""),
-                nacosPort > 0 ? nacosPort : url.map(URI::getPort).orElse(-1),
+                url.map(HostPort::urlHost).orElse(""),
+                nacosPort > 0 ? nacosPort : url.map(HostPort::port).orElse(-1),
                 isUp ? UP : "DOWN",
                 member.getID() == replica.raftStatus().leader());
     }

@@ -71,7 +71,7 @@ record NacosPermissionRoutes(Grants grants) {
             case GROUP -> Optional.of(names.get(0) + ":" + names.get(1) + ":*");
             case DOCUMENT -> Optional.of(names.get(0) + ":" + names.get(1) + ":config/" + names.get(2));
             case SERVICE -> Optional.of(names.get(0) + ":" + names.get(1) + ":naming/" + names.get(2));
-            case NODE, ZNODE, CONSUL_KEY -> Optional.empty();
+            case NODE, ZNODE, CONSUL_KEY, STORE -> Optional.empty();
         };
     }
 

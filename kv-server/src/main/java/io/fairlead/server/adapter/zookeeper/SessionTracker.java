@@ -27,6 +27,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -41,6 +43,7 @@ import java.util.stream.Stream;
  */
 final class SessionTracker {
     private static final int PASSWORD_BYTES = 16;
+    private static final Pattern SEQUENTIAL = Pattern.compile("[0-9]{10}$");
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final Replica replica;
@@ -97,7 +100,7 @@ final class SessionTracker {
 
     private CompletionStage<Session> resume(Session found) {
         if (!owners.mayContinue(found, true)) {
-            return close(found.id).handle((zxid, failure) -> Session.EXPIRED); // At the latest, its lease expires.
+            return end(found.id).handle((zxid, failure) -> Session.EXPIRED); // At the latest, its lease expires.
         }
         return renew(found.id).thenCompose(isAlive -> isAlive ? attach(found, true) : completedFuture(Session.EXPIRED));
     }
@@ -174,19 +177,39 @@ final class SessionTracker {
      * because one that is deleted with its session counts as expired.
      */
     CompletionStage<Long> close(long id) {
-        DataTree tree = treeCache.tree();
-        List<TreeOp> deregistrations = !replica.supports(Feature.SILENT_INSTANCES)
-                ? List.of()
-                : tree.ephemerals(id, "").stream()
-                        .filter(owners.services()::isInstancePath)
-                        .map(path -> TreeOps.delete(path)
-                                .setMzxid(tree.get(path).getMzxid())
-                                .build())
-                        .toList();
-        return treeCache
-                .writeEach(0, deregistrations)
-                .handle((any, failure) -> id)
+        return deleteEphemerals(
+                        id,
+                        path -> replica.supports(Feature.SILENT_INSTANCES)
+                                && owners.services().isInstancePath(path))
                 .thenCompose(this::revoke);
+    }
+
+    /**
+     * Ends a session against the will of its client, which may trust its locks until the session timeout, as ZooKeeper
+     * allows. Locks and elections use sequential nodes, so those stay until the lease expires.
+     */
+    CompletionStage<Long> end(long id) {
+        Predicate<String> isLock =
+                path -> SEQUENTIAL.matcher(path).find() && !owners.services().isInstancePath(path);
+        if (treeCache.tree().ephemerals(id, "").stream().noneMatch(isLock)) {
+            return close(id);
+        }
+        // Without its key, the session cannot be resumed.
+        return replica.write(
+                        Caller.SERVER,
+                        KvCommand.Kind.DELETE_RANGE,
+                        StoreOps.delete(TreePaths.sessionKey(id)).getRequestDeleteRange())
+                .thenCombine(deleteEphemerals(id, isLock.negate()), (result, any) -> result.revision());
+    }
+
+    private CompletionStage<Long> deleteEphemerals(long id, Predicate<String> isSelected) {
+        DataTree tree = treeCache.tree();
+        List<TreeOp> deletions = tree.ephemerals(id, "").stream()
+                .filter(isSelected)
+                .map(path ->
+                        TreeOps.delete(path).setMzxid(tree.get(path).getMzxid()).build())
+                .toList();
+        return treeCache.writeEach(0, deletions).handle((any, failure) -> id);
     }
 
     private CompletionStage<Long> revoke(long id) {

@@ -211,7 +211,7 @@ final class ZooKeeperConnection extends ChannelInboundHandlerAdapter {
         // The client reconnects, and is then told that its session has expired.
         isClosingSession = true;
         shared.sessionListeners().remove(TreePaths.sessionKey(session.id()), evict);
-        var unused = shared.sessions().close(session.id());
+        var unused = shared.sessions().end(session.id());
         close();
         return false;
     }

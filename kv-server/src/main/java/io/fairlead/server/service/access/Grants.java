@@ -89,6 +89,9 @@ public final class Grants {
         if (grant.isAdmin() || isDelegated) {
             commands.requireSelfService("a namespace administrator");
         }
+        if (resource.type() == ResourceType.STORE) {
+            commands.require(Feature.NAMESPACE_STORES, "a grant on a store");
+        }
         if (grant.approves()) {
             checkApproveGrant(caller, role, resource);
         }
@@ -114,6 +117,9 @@ public final class Grants {
 
     /** Removes a role's grant of exactly this resource. */
     public CompletionStage<?> revoke(Caller caller, String role, Resource resource) {
+        if (resource.type() == ResourceType.STORE) {
+            commands.require(Feature.NAMESPACE_STORES, "a grant on a store");
+        }
         return set(caller, role, resource, List.of(), false);
     }
 

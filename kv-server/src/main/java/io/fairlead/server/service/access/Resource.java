@@ -80,6 +80,7 @@ public record Resource(ResourceType type, List<String> names) {
                 String prefix = name.startsWith("/") ? name.substring(1) : name;
                 yield prefix.endsWith(ANY) ? prefix : prefix + ANY;
             }
+            case STORE -> name.replaceFirst("(?<=.)/$", "");
             case NAMESPACE, GROUP, DOCUMENT -> name;
         };
     }

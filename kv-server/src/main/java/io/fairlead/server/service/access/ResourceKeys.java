@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 
 import io.fairlead.kv.KeyRange;
+import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.limit.Limits;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.service.configcenter.DocumentScope;
@@ -37,6 +38,7 @@ record ResourceKeys(String consulKeyPrefix) {
             case SERVICE -> List.of(InstanceKey.below(names, isPrefix));
             case NODE -> List.of(InstanceKey.ofNodes(names.get(0), isPrefix));
             case DOCUMENT -> DocumentScope.withHistory(names, isPrefix);
+            case STORE -> List.of(stores(names, isPrefix));
             case ZNODE -> znodes(names.get(0), isPrefix);
             case CONSUL_KEY -> consulKeys(consulKeyPrefix + names.get(0));
         };
@@ -64,5 +66,11 @@ record ResourceKeys(String consulKeyPrefix) {
                         KeyRange.between(first, system.from()), KeyRange.between(requireNonNull(system.to()), all.to()))
                 .filter(range -> !range.isEmpty())
                 .toList();
+    }
+
+    private static KeyRange stores(List<String> names, boolean isPrefix) {
+        String namespace = names.get(0).replace("%", "%25").replace("/", "%2F");
+        String store = names.size() == 1 ? "" : "/" + names.get(1);
+        return KeyRange.ofPrefix((SystemKeys.STORES + namespace + store + (isPrefix ? "" : "/")).getBytes(UTF_8));
     }
 }

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 
 /** The kinds of resources that a role can be granted. */
 public enum ResourceType {
-    /** All services and documents of a namespace. */
+    /** All services, documents and stores of a namespace. */
     NAMESPACE("namespace", "name"),
     /** All services and documents of a group. */
     GROUP("group", "namespace", "name"),
@@ -19,7 +19,9 @@ public enum ResourceType {
     /** A znode and all znodes below it. */
     ZNODE("znode", "name"),
     /** The Consul keys that start with a prefix. */
-    CONSUL_KEY("consul-key", "name");
+    CONSUL_KEY("consul-key", "name"),
+    /** The maps, counters and locks of {@code fairlead-store} with one key prefix. */
+    STORE("store", "namespace", "name");
 
     private final String label;
 

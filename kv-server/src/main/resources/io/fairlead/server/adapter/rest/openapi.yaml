@@ -4199,7 +4199,7 @@ components:
     ResourceType:
       type: string
       description: The type of resource that a grant applies to.
-      enum: [namespace, group, service, node, document, znode, consul-key]
+      enum: [namespace, group, service, node, document, znode, consul-key, store]
     Grant:
       type: object
       description: Access to a resource.

@@ -454,6 +454,24 @@ class ZooKeeperTeamsTest {
     }
 
     @Test
+    void lock_of_a_revoked_session_stays_until_the_session_timeout() throws Exception {
+        teams.addUser("locker", "write znode /mutex");
+        teams.sendAsRoot("POST", "/znodes/v1/mutex", "");
+        ZooKeeper holder = new ZooKeeper(member.zooKeeper(), 15_000, event -> {});
+        opened.add(holder);
+        holder.addAuthInfo("digest", teams.createToken("locking", "locker").getBytes(UTF_8));
+        createZnode(holder, "/mutex/lock-", CreateMode.EPHEMERAL_SEQUENTIAL);
+        createZnode(holder, "/mutex/other", CreateMode.EPHEMERAL);
+        ZooKeeper rival = connectZooKeeper("locker:locker");
+
+        teams.sendAsRoot("DELETE", "/auth/v1/tokens/locking", "");
+
+        eventually(() -> assertThat(rival.getChildren("/mutex", false)).containsExactly("lock-0000000000"));
+        eventually(() -> assertThat(holder.getState().isAlive()).isFalse());
+        eventually(() -> assertThat(rival.getChildren("/mutex", false)).isEmpty());
+    }
+
+    @Test
     void session_ends_with_its_user_its_token_or_the_permission_on_its_nodes() throws Exception {
         teams.addUser("deleted", "write znode /held")
                 .addUser("revoked", "write znode /held")

@@ -21,6 +21,7 @@ import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
@@ -48,8 +49,13 @@ public class FairleadStoreAutoConfiguration {
     @Bean(STORE_BEAN)
     @Lazy(false) // The other members need this one's vote.
     @ConditionalOnMissingBean
-    FairleadStore fairleadStoreInstance(FairleadStoreProperties properties, BeanFactory beans) {
-        return new StoreFactory(properties, bundle -> BundleContexts.create(beans, bundle)).open();
+    FairleadStore fairleadStoreInstance(
+            FairleadStoreProperties properties, BeanFactory beans, Environment environment) {
+        return new StoreFactory(
+                        properties,
+                        new DiscoverySettings(Binder.get(environment)),
+                        bundle -> BundleContexts.create(beans, bundle))
+                .open();
     }
 
     /** Not an error, because tests replace the store and keep the application's properties. */

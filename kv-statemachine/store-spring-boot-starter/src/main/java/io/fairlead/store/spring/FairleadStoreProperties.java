@@ -15,10 +15,11 @@ import org.springframework.util.unit.DataSize;
  * @param requestTimeout Time limit for an operation. The default is 10s.
  * @param leaseTtl How long locks outlast a crash, in whole seconds. The default is 10s.
  * @param tls TLS to the servers, or between the members.
- * @param endpoints Servers to connect to, such as https://host:2379. Selects the connected mode.
+ * @param endpoints Servers to connect to, such as https://host:2379. Selects the connected mode. Without it and a directory, the settings below spring.cloud.fairlead apply.
  * @param token API token. Connected mode only.
  * @param tokenFile File with the API token. Connected mode only.
  * @param keyPrefix Prefix of the keys on the servers. The default is fairlead-store/. Connected mode only.
+ * @param namespace Namespace whose grants and quota apply to the store. Connected mode only.
  * @param directory Data directory of this member. Selects the embedded mode.
  * @param address The host:port at which other members reach this one. Without it, the member runs alone. Embedded mode only.
  * @param listenAddress The host:port to bind, if it differs from the address. Embedded mode only.
@@ -43,6 +44,7 @@ record FairleadStoreProperties(
         @Nullable String token,
         @Nullable String tokenFile,
         @Nullable String keyPrefix,
+        @Nullable String namespace,
         @Nullable String directory,
         @Nullable String address,
         @Nullable String listenAddress,
@@ -59,7 +61,7 @@ record FairleadStoreProperties(
     /**
      * Either an SSL bundle or PEM files.
      *
-     * @param bundle Name of an SSL bundle, instead of the PEM files. It is read once, at startup.
+     * @param bundle Name of an SSL bundle, instead of the PEM files. A connected store follows its reload-on-update.
      * @param trustedCa PEM file with the trusted certificate authorities.
      * @param certificate PEM file with this process's certificate chain.
      * @param privateKey PEM file with the certificate's private key, in PKCS#8 format.

@@ -10,9 +10,13 @@ import org.jspecify.annotations.Nullable;
 /** A value with the name that errors use for it. An empty value counts as absent, as after {@code ${TOKEN:}}. */
 record Property<T>(String name, @Nullable T value) {
     static <T> Property<T> of(String suffix, @Nullable T value) {
+        return named(FairleadStoreProperties.PREFIX + "." + suffix, value);
+    }
+
+    static <T> Property<T> named(String name, @Nullable T value) {
         boolean isEmpty =
                 (value instanceof String text && text.isBlank()) || (value instanceof List<?> list && list.isEmpty());
-        return new Property<>(FairleadStoreProperties.PREFIX + "." + suffix, isEmpty ? null : value);
+        return new Property<>(name, isEmpty ? null : value);
     }
 
     boolean isSet() {

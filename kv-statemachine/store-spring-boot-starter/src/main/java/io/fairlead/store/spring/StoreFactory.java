@@ -26,6 +26,8 @@ final class StoreFactory {
     private final Property<String> token;
     private final Property<String> tokenFile;
     private final Property<String> keyPrefix;
+    private final Property<String> namespace;
+    private final DiscoverySettings discovery;
     private final Property<String> directory;
     private final Property<String> address;
     private final Property<String> listenAddress;
@@ -38,7 +40,10 @@ final class StoreFactory {
     private final Property<DataSize> maxBytes;
     private final Property<String> restoreFrom;
 
-    StoreFactory(FairleadStoreProperties properties, Function<String, SSLContext> sslContexts) {
+    StoreFactory(
+            FairleadStoreProperties properties, DiscoverySettings discovery, Function<String, SSLContext> sslContexts) {
+        this.discovery = discovery;
+        namespace = Property.of("namespace", properties.namespace());
         this.sslContexts = sslContexts;
         hasPeerList = properties.peers() != null;
         hasJoinList = properties.join() != null;
@@ -67,18 +72,20 @@ final class StoreFactory {
     }
 
     FairleadStore open() {
-        if (!endpoints.isSet() && !directory.isSet()) {
+        if (!endpoints.isSet() && !directory.isSet() && !discovery.endpoints().isSet()) {
             throw new IllegalArgumentException("set " + endpoints.name() + " to connect to servers, " + directory.name()
                     + " to embed a member, or fairlead.store.enabled=false");
         }
         bundle.excludes(trustedCa, certificate, privateKey);
         certificate.requires(privateKey, trustedCa);
         privateKey.requires(certificate, trustedCa);
-        return endpoints.isSet() ? connect() : embed();
+        return directory.isSet() && !endpoints.isSet()
+                ? embed()
+                : connect(endpoints.isSet() ? endpoints : discovery.endpoints());
     }
 
-    private FairleadStore connect() {
-        endpoints.excludes(
+    private FairleadStore connect(Property<List<String>> servers) {
+        servers.excludes(
                 directory,
                 address,
                 listenAddress,
@@ -92,14 +99,18 @@ final class StoreFactory {
                 restoreFrom);
         token.excludes(tokenFile);
 
-        ClientBuilder builder = endpoints.map(FairleadStore::connect);
+        ClientBuilder builder = servers.map(FairleadStore::connect);
+        if (!endpoints.isSet()) {
+            inherit(builder);
+        }
+        namespace.ifSet(builder::namespace);
         instanceName.ifSet(builder::instanceName);
         requestTimeout.ifSet(builder::requestTimeout);
         leaseTtl.ifSet(builder::leaseTtl);
         token.ifSet(builder::token);
         tokenFile.ifSet(file -> builder.tokenFile(Path.of(file)));
         keyPrefix.ifSet(builder::keyPrefix);
-        bundle.ifSet(name -> builder.tls(sslContexts.apply(name)));
+        bundle.ifSet(name -> builder.tls(() -> sslContexts.apply(name)));
         if (certificate.isSet()) {
             pemFiles().ifSet(files -> builder.tls(files.certificate(), files.key(), files.ca()));
         } else {
@@ -108,8 +119,21 @@ final class StoreFactory {
         return Property.of("*", builder).map(ClientBuilder::open);
     }
 
+    private void inherit(ClientBuilder builder) {
+        if (!token.isSet() && !tokenFile.isSet()) {
+            discovery.setToken(builder);
+        }
+        if (!bundle.isSet() && !trustedCa.isSet()) {
+            discovery.setTls(builder);
+        }
+        // An existing key prefix keeps its data.
+        if (!keyPrefix.isSet()) {
+            discovery.setLocation(builder);
+        }
+    }
+
     private FairleadStore embed() {
-        directory.excludes(token, tokenFile, keyPrefix);
+        directory.excludes(token, tokenFile, keyPrefix, namespace);
         join.excludes(restoreFrom);
         trustedCa.requires(certificate, privateKey);
         Stream.of(listenAddress, peers, join, bundle, certificate).forEach(property -> property.requires(address));

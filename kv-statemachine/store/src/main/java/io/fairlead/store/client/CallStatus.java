@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /** The gRPC status of a failed call. */
 public record CallStatus(int code, String message) {
+    /** Nobody can tell whether the request had an effect. */
+    public static final int UNKNOWN = 2;
+
     /** The request is invalid. */
     public static final int INVALID_ARGUMENT = 3;
 
@@ -17,6 +20,19 @@ public record CallStatus(int code, String message) {
 
     static final int UNIMPLEMENTED = 12;
     static final int UNAVAILABLE = 14;
+
+    /** Returns whether the request exceeds the server's size limit. */
+    public boolean isTooLarge() {
+        return code == RESOURCE_EXHAUSTED && message.contains("larger than max");
+    }
+
+    /** Returns whether the server has refused the request. The transport and proxies can also end a running call. */
+    public boolean isRefusal() {
+        return code == INVALID_ARGUMENT
+                || isTooLarge()
+                || (code == RESOURCE_EXHAUSTED && message.startsWith("etcdserver: "))
+                || toRejection().isPresent();
+    }
 
     /** Returns the rejection by the store that this status reports, if it does. */
     public Optional<KvResult> toRejection() {

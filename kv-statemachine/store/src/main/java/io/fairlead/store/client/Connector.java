@@ -9,46 +9,50 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import org.jspecify.annotations.Nullable;
 
 /** Owns the event loop, and opens connections on it. <b>Threads:</b> any. */
 public final class Connector {
+    private static final int DNS_NAME = 2;
+
     private final EventLoopGroup group;
-    private final @Nullable SslContext tls;
+    private final Supplier<SslContext> tls;
     private final Supplier<String> token;
     private final Executor blocking;
 
     /**
      * Creates a connector.
      *
-     * @param tls needed if an endpoint uses TLS
+     * @param tls called for each connection that uses TLS; it may block
      * @param token returns the current token, or an empty string
      * @param blocking resolves host names
      */
-    public Connector(String threadName, @Nullable SslContext tls, Supplier<String> token, Executor blocking) {
+    public Connector(LoopWorker worker, Supplier<SslContext> tls, Supplier<String> token, Executor blocking) {
         this.tls = tls;
         this.token = token;
         this.blocking = blocking;
-        group = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory(threadName), NioIoHandler.newFactory());
+        group = worker.loop;
     }
 
     /** Runs a task on the loop, unless that has ended. */
@@ -72,7 +76,8 @@ public final class Connector {
         blocking.execute(() -> {
             try {
                 InetAddress[] addresses = InetAddress.getAllByName(endpoint.host());
-                execute(() -> connect(connection, endpoint, addresses[Math.floorMod(turn, addresses.length)]));
+                SslContext context = endpoint.usesTls() ? tls.get() : null;
+                execute(() -> connect(connection, endpoint, context, addresses[Math.floorMod(turn, addresses.length)]));
             } catch (UnknownHostException e) {
                 execute(() -> connection.close("unknown host"));
             }
@@ -80,7 +85,8 @@ public final class Connector {
         return connection;
     }
 
-    private void connect(GrpcConnection connection, Endpoint endpoint, InetAddress address) {
+    private void connect(
+            GrpcConnection connection, Endpoint endpoint, @Nullable SslContext context, InetAddress address) {
         Future<?> unused = new Bootstrap()
                 .group(group)
                 .channel(NioSocketChannel.class)
@@ -88,8 +94,8 @@ public final class Connector {
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
-                        if (endpoint.usesTls()) {
-                            channel.pipeline().addLast(tlsHandler(channel, endpoint));
+                        if (context != null) {
+                            channel.pipeline().addLast(tlsHandler(context, channel, endpoint));
                         }
                         channel.pipeline().addLast(new LossReporter(connection, endpoint));
                         connection.attach(channel);
@@ -103,13 +109,35 @@ public final class Connector {
                 });
     }
 
-    private SslHandler tlsHandler(Channel channel, Endpoint endpoint) {
-        SslHandler handler = Objects.requireNonNull(tls).newHandler(channel.alloc(), endpoint.host(), endpoint.port());
+    private static SslHandler tlsHandler(SslContext context, Channel channel, Endpoint endpoint) {
+        SslHandler handler = context.newHandler(channel.alloc(), endpoint.host(), endpoint.port());
         SSLParameters parameters = handler.engine().getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm("HTTPS");
+        // The JDK rejects every name with an underscore. No call starts before the handshake's listeners have run.
+        boolean hasUnderscore = endpoint.host().contains("_");
+        parameters.setEndpointIdentificationAlgorithm(hasUnderscore ? "" : "HTTPS");
+        Future<?> unused = handler.handshakeFuture().addListener(handshake -> {
+            if (hasUnderscore && handshake.isSuccess() && !certifies(handler.engine(), endpoint.host())) {
+                channel.pipeline().fireExceptionCaught(new CertificateException("it does not name " + endpoint.host()));
+            }
+        });
         parameters.setApplicationProtocols(new String[] {"h2"});
         handler.engine().setSSLParameters(parameters);
         return handler;
+    }
+
+    private static boolean certifies(SSLEngine engine, String host) {
+        try {
+            Collection<List<?>> names =
+                    ((X509Certificate) engine.getSession().getPeerCertificates()[0]).getSubjectAlternativeNames();
+            return names != null
+                    && names.stream()
+                            .anyMatch(name -> name.get(0).equals(DNS_NAME)
+                                    && name.get(1) instanceof String text
+                                    && (text.equalsIgnoreCase(host)
+                                            || text.equalsIgnoreCase(host.replaceFirst("^[^.]+\\.", "*."))));
+        } catch (SSLPeerUnverifiedException | CertificateException e) {
+            return false;
+        }
     }
 
     private static String describe(Throwable failure) {

@@ -5,6 +5,8 @@ import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http2.Http2Stream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One call on a {@link GrpcConnection}. It splits the response into messages. <b>Threads:</b> the event loop. */
@@ -19,6 +21,12 @@ abstract class GrpcCall {
 
     /** Null until the call has started. */
     @Nullable Http2Stream stream;
+
+    /** The further requests that were sent before the call has started. */
+    final List<MessageLite> backlog = new ArrayList<>(0);
+
+    /** Its ID on a session stream; 0 if it has a stream to itself. */
+    long id;
 
     /** While this is set, the server gets no window for more data. */
     boolean isPaused;

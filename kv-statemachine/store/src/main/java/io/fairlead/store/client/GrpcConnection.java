@@ -104,11 +104,13 @@ final class GrpcConnection extends Http2EventAdapter {
         }
     }
 
-    /** Sends a further request of a streaming call that has started. */
+    /** Sends a further request of a streaming call. */
     void send(GrpcCall call, MessageLite request) {
         Http2Stream stream = call.stream;
         ChannelHandlerContext ctx = context;
-        if (ctx != null && stream != null && started.containsKey(stream.id())) {
+        if (stream == null) {
+            call.backlog.add(request);
+        } else if (ctx != null && started.containsKey(stream.id())) {
             byte[] bytes = request.toByteArray();
             ByteBuf message = ctx.alloc()
                     .buffer(GrpcCall.PREFIX_BYTES + bytes.length)
@@ -225,6 +227,9 @@ final class GrpcConnection extends Http2EventAdapter {
                     fail(id, CallStatus.ABORTED, written.cause().toString());
                 }
                 send(call, call.request);
+                List<MessageLite> backlog = List.copyOf(call.backlog);
+                call.backlog.clear();
+                backlog.forEach(request -> send(call, request));
             }
         }
     }

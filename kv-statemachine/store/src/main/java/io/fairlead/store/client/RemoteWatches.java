@@ -10,6 +10,8 @@ import io.fairlead.kv.proto.WatchCancelRequest;
 import io.fairlead.kv.proto.WatchCreateRequest;
 import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.proto.WatchResponse;
+import io.fairlead.kv.remote.LockWatch;
+import io.fairlead.kv.remote.StoreResult;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -23,7 +25,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs subscriptions on etcd's Watch service. Each has a stream to itself, so that it can pause. Streams are reused,
+ * Runs subscriptions and lock watches. On a server without sessions, each subscription has a stream to itself, so that
+ * it can pause. Those streams are reused,
  * because each wait for a lock needs one, and servers and proxies limit how many a client may reset.
  *
  * <p>A slow subscriber is interrupted, and later continues from the server's history. Unread events would make the server
@@ -40,7 +43,8 @@ public final class RemoteWatches {
     private final LongConsumer onRevision;
     private final Set<Watcher> waiting = new LinkedHashSet<>();
     private final Deque<WatchCall> idle = new ArrayDeque<>();
-    private @Nullable GrpcConnection ready;
+    private @Nullable ServerLink ready;
+    private volatile boolean hasLockWatches = true;
     private long lastId;
     private int generation;
 
@@ -65,18 +69,31 @@ public final class RemoteWatches {
         return watcher;
     }
 
+    /** Implements {@link Backend#watchLock}, but calls back on the event loop. The revision 0 means deleted. */
+    public @Nullable Runnable watchLock(LockWatch request, LongConsumer onFirstAt, Runnable onInterrupted) {
+        if (!hasLockWatches) {
+            return null;
+        }
+        LockCall call = new LockCall(request, onFirstAt, onInterrupted);
+        connector.execute(call::start);
+        return () -> connector.execute(call::cancel);
+    }
+
     /** Keeps later subscriptions off the existing streams, which have the previous token. */
     public void onTokenChanged() {
         connector.execute(() -> {
             generation++;
-            idle.forEach(call -> call.connection.cancel(call));
+            idle.forEach(call -> call.link.cancel(call));
             idle.clear();
         });
     }
 
     /** Sets the connection for new subscriptions. After a change of the history, their owners make new ones. */
-    void use(@Nullable GrpcConnection connection, boolean continuesHistory) {
-        ready = connection;
+    void use(@Nullable ServerLink link, boolean continuesHistory) {
+        ready = link;
+        if (link != null) {
+            hasLockWatches = link.hasSessions();
+        }
         List<Watcher> started = continuesHistory ? List.copyOf(waiting) : List.of();
         waiting.clear();
         started.forEach(Watcher::start);
@@ -93,8 +110,8 @@ public final class RemoteWatches {
         }
 
         void start() {
-            GrpcConnection connection = ready;
-            if (connection == null) {
+            ServerLink link = ready;
+            if (link == null) {
                 waiting.add(this);
                 return;
             }
@@ -102,14 +119,14 @@ public final class RemoteWatches {
                     .setCreateRequest(request.setWatchId(++lastId))
                     .build();
             WatchCall reused = idle.poll();
-            WatchCall used = reused == null ? new WatchCall(connection, create) : reused;
+            WatchCall used = reused == null ? new WatchCall(link, create) : reused;
             used.watcher = this;
             used.unconfirmed++;
             call = used;
             if (reused == null) {
-                connection.start(used);
+                link.start(used);
             } else {
-                used.connection.send(used, create);
+                used.link.connection.send(used, create);
             }
         }
 
@@ -117,7 +134,7 @@ public final class RemoteWatches {
         public void resume() {
             connector.execute(() -> {
                 if (call != null) {
-                    call.connection.resume(call);
+                    call.link.resume(call);
                 }
             });
         }
@@ -136,16 +153,16 @@ public final class RemoteWatches {
             call = null;
             used.watcher = null;
             if (used.stream == null || used.openedIn != generation || idle.size() == MAX_IDLE_STREAMS) {
-                used.connection.cancel(used);
+                used.link.cancel(used);
             } else {
-                used.connection.send(
+                used.link.connection.send(
                         used,
                         WatchRequest.newBuilder()
                                 .setCancelRequest(
                                         WatchCancelRequest.newBuilder().setWatchId(request.getWatchId()))
                                 .build());
                 // Not now, because the connection may be in the middle of accounting for a frame.
-                connector.execute(() -> used.connection.resume(used));
+                connector.execute(() -> used.link.resume(used));
                 idle.add(used);
             }
         }
@@ -181,16 +198,16 @@ public final class RemoteWatches {
     }
 
     private final class WatchCall extends GrpcCall {
-        private final GrpcConnection connection;
+        private final ServerLink link;
         private final int openedIn = generation;
         private @Nullable Watcher watcher;
 
         /** The create requests without a response. A refusal has no watch ID, so only its position identifies it. */
         private int unconfirmed;
 
-        WatchCall(GrpcConnection connection, WatchRequest first) {
+        WatchCall(ServerLink link, WatchRequest first) {
             super("/etcdserverpb.Watch/Watch", first);
-            this.connection = connection;
+            this.link = link;
         }
 
         @Override
@@ -219,6 +236,54 @@ public final class RemoteWatches {
                 current.call = null;
                 connector.schedule(RETRY_DELAY, current.subscriber::onInterrupted);
             }
+        }
+    }
+
+    private final class LockCall extends GrpcCall {
+        private static final int REFUSED_DELAY_FACTOR = 10;
+
+        private final LongConsumer onFirstAt;
+        private final Runnable onInterrupted;
+        private @Nullable ServerLink link;
+
+        LockCall(LockWatch request, LongConsumer onFirstAt, Runnable onInterrupted) {
+            super("", request);
+            this.onFirstAt = onFirstAt;
+            this.onInterrupted = onInterrupted;
+        }
+
+        void start() {
+            if (ready == null || !ready.hasSessions()) {
+                connector.schedule(RETRY_DELAY, onInterrupted);
+            } else {
+                link = ready;
+                link.start(this);
+            }
+        }
+
+        void cancel() {
+            if (link != null) {
+                link.cancel(this);
+            }
+        }
+
+        @Override
+        boolean isStreaming() {
+            return true;
+        }
+
+        @Override
+        void onMessage(byte[] message) throws IOException {
+            long revision = StoreResult.parseFrom(message).getRevision();
+            onRevision.accept(revision);
+            onFirstAt.accept(revision);
+        }
+
+        @Override
+        void onFailed(CallStatus status) {
+            connector.schedule(
+                    RETRY_DELAY.multipliedBy(status.code() == CallStatus.UNAVAILABLE ? 1 : REFUSED_DELAY_FACTOR),
+                    onInterrupted);
         }
     }
 }

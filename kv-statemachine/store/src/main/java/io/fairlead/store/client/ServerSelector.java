@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Collectors;
@@ -19,11 +21,19 @@ import org.jspecify.annotations.Nullable;
  * soon as a probe fails or is late. The old connection stays until another server has responded, so that a false alarm
  * fails nothing.
  *
+ * <p>With numbered writes, a move fails nothing either, so it then makes a few attempts in each term to find the leader.
+ *
  * <p><b>Threads:</b> any thread may call the public methods. The rest runs on the event loop.
  */
 public final class ServerSelector {
     private static final Duration MIN_SEARCH_DELAY = Duration.ofMillis(100);
     private static final int MAX_BACKOFF_FACTOR = 5;
+
+    /** Behind one address for three servers, this finds the leader 96 times in 100. */
+    private static final int LEADER_SEARCHES = 8;
+
+    /** How long each silent connection delays the next one to its endpoint, which may reach another server. */
+    private static final Duration CONNECTION_SPACING = Duration.ofMillis(250);
 
     /** A probe that takes this long costs its connection, which may be broken without either side knowing. */
     private static final Duration CONNECTION_TIMEOUT = Duration.ofSeconds(10);
@@ -32,7 +42,14 @@ public final class ServerSelector {
     private final Options options;
     private final Listener listener;
     private final RemoteWatches watches;
-    private final List<Candidate> candidates;
+    private final WriteSession writes;
+    private final List<Endpoint> endpoints;
+    private final List<Candidate> candidates = new ArrayList<>();
+    private final Map<Endpoint, String> problems = new HashMap<>();
+    private final Map<Endpoint, Integer> turns = new HashMap<>();
+    private ServerState state = ServerState.getDefaultInstance();
+    private Worker.Timer nextSearch = () -> {};
+    private int leaderSearches;
     private Worker.Timer nextProbe = () -> {};
     private int attempts;
     private int position;
@@ -64,14 +81,12 @@ public final class ServerSelector {
     /** The server to use. One that is not ready can still serve local reads. */
     public final class Selection {
         private final Candidate candidate;
-        private final GrpcConnection connection;
         private final boolean isReady;
         private final Optional<KvResult> rejection;
 
-        private Selection(
-                Candidate candidate, GrpcConnection connection, boolean isReady, Optional<KvResult> rejection) {
+        private Selection(Candidate candidate, boolean isReady, Optional<KvResult> rejection) {
             this.candidate = candidate;
-            this.connection = connection;
+
             this.isReady = isReady;
             this.rejection = rejection;
         }
@@ -88,23 +103,30 @@ public final class ServerSelector {
 
         /** Starts a call. */
         public void start(UnaryCall call) {
-            connector.execute(() -> connection.start(call));
+            connector.execute(() -> candidate.link.start(call));
         }
     }
 
-    /** Creates a selector. Each client prefers other servers, so that they share the load. */
+    /** Creates a selector. Each client starts with another server, so that they share the load. */
     public ServerSelector(Connector connector, Options options, RemoteWatches watches, Listener listener) {
         this.connector = connector;
         this.options = options;
         this.watches = watches;
         this.listener = listener;
-        // A single name may stand for all servers, so a second connection must be possible while the first one hangs.
-        int copies = options.endpoints().size() == 1 ? 2 : 1;
-        candidates = new ArrayList<>(Collections.nCopies(copies, options.endpoints()).stream()
-                .flatMap(List::stream)
-                .map(Candidate::new)
-                .toList());
-        Collections.shuffle(candidates);
+        writes = new WriteSession(connector, this::check);
+        endpoints = new ArrayList<>(options.endpoints());
+        Collections.shuffle(endpoints);
+    }
+
+    /** Returns the sender of numbered writes, which follows the selected server. */
+    public WriteSession writes() {
+        return writes;
+    }
+
+    /** Makes further calls use the new token. */
+    public void onTokenChanged() {
+        connector.execute(() -> List.copyOf(candidates).forEach(candidate -> candidate.link.onTokenChanged()));
+        watches.onTokenChanged();
     }
 
     /** Starts to look for a server. */
@@ -139,104 +161,139 @@ public final class ServerSelector {
     }
 
     private void search() {
-        position = (position + 1) % candidates.size();
-        attempts = Math.min(attempts + 1, 2 * MAX_BACKOFF_FACTOR * candidates.size());
-        scheduleProbe(MIN_SEARCH_DELAY.multipliedBy(Math.max(1, attempts / (2 * candidates.size()))), this::search);
-        candidates.get(position).probe();
-    }
-
-    private void scheduleProbe(Duration delay, Runnable probe) {
-        nextProbe.cancel();
-        nextProbe = connector.schedule(delay, probe);
-    }
-
-    private void onReady(Candidate ready, GrpcConnection connection, ServerState state, long knownRevision) {
-        boolean continuesHistory = listener.onReady(ready.endpoint, state, knownRevision);
-        selection = new Selection(ready, connection, true, Optional.empty());
-        attempts = 0;
-        position = candidates.indexOf(ready);
-        for (Candidate candidate : candidates) {
-            candidate.problem = "";
-            if (candidate != ready) {
-                candidate.disconnect();
-            }
+        if (isReady() && leaderSearches-- <= 0) {
+            return;
         }
-        watches.use(connection, continuesHistory);
-        scheduleProbe(options.interval(), ready::probe);
+        position = (position + 1) % endpoints.size();
+        int round = 2 * Math.max(2, endpoints.size());
+        attempts = Math.min(attempts + 1, MAX_BACKOFF_FACTOR * round);
+        searchAfter(MIN_SEARCH_DELAY.multipliedBy(Math.max(1, attempts / round)));
+        Endpoint endpoint = endpoints.get(position);
+        List<Candidate> open = candidates.stream()
+                .filter(each -> each.endpoint.equals(endpoint))
+                .toList();
+        List<Candidate> silent = open.stream().filter(each -> each.isProbing).toList();
+        long spacing = CONNECTION_SPACING.toNanos() * endpoints.size() * Math.max(1, silent.size() - 1);
+        // A slow handshake must be able to finish, so a silent connection is not replaced, but gets a competitor.
+        if (silent.stream().anyMatch(each -> System.nanoTime() - each.probedNanos < spacing)) {
+            leaderSearches += isReady() ? 1 : 0;
+        } else if (endpoints.size() == 1 || silent.size() == open.size()) {
+            Candidate added = new Candidate(endpoint);
+            candidates.add(added);
+            added.probe();
+        }
+        if (!isReady()) {
+            open.forEach(Candidate::probe);
+        }
+    }
+
+    private void searchAfter(Duration delay) {
+        nextSearch.cancel();
+        nextSearch = connector.schedule(delay, this::search);
+    }
+
+    private boolean isSelected(Candidate candidate) {
+        Selection current = selection;
+        return current != null && current.candidate == candidate;
+    }
+
+    private void onReady(Candidate ready, ServerState next, long knownRevision) {
+        boolean wasReady = isReady();
+        if (wasReady && !isSelected(ready) && !(next.getIsLeader() && next.getHistoryId() == state.getHistoryId())) {
+            ready.disconnect();
+            return;
+        }
+        boolean continuesHistory = listener.onReady(ready.endpoint, next, knownRevision);
+        writes.onState(next, continuesHistory);
+        boolean isChange = !isSelected(ready)
+                || !wasReady
+                || next.getTerm() != state.getTerm()
+                || next.hasNumberedWrites() != state.hasNumberedWrites();
+        state = next;
+        selection = new Selection(ready, true, Optional.empty());
+        writes.use(ready.link);
+        if (isChange) {
+            attempts = 0;
+            problems.clear();
+            position = endpoints.indexOf(ready.endpoint);
+            List.copyOf(candidates).stream().filter(other -> other != ready).forEach(Candidate::disconnect);
+            leaderSearches =
+                    next.getIsLeader() || !next.hasNumberedWrites() ? 0 : Math.max(LEADER_SEARCHES, endpoints.size());
+            searchAfter(Duration.ZERO);
+        }
+        watches.use(ready.link, continuesHistory);
+        nextProbe.cancel();
+        nextProbe = connector.schedule(options.interval(), ready::probe);
     }
 
     /** {@code replacement} is the candidate as a server for local reads; null if it cannot serve any. */
     private void onProblem(Candidate candidate, String reason, @Nullable Selection replacement) {
         boolean wasReady = isReady();
-        candidate.problem = candidate.endpoint + ": " + reason;
-        problem = candidates.stream()
-                .map(each -> each.problem)
-                .filter(text -> !text.isEmpty())
-                .distinct()
-                .sorted()
-                .collect(Collectors.joining("; "));
-        Selection current = selection;
-        if (current == null || current.candidate == candidate) {
+        if (wasReady && !isSelected(candidate)) {
+            return;
+        }
+        problems.put(candidate.endpoint, candidate.endpoint + ": " + reason);
+        problem = problems.values().stream().sorted().collect(Collectors.joining("; "));
+        if (selection == null || isSelected(candidate)) {
             selection = replacement;
+            // A server that rejects the token still tells what became of the writes in flight.
+            writes.use(replacement != null && replacement.rejection.isPresent() ? candidate.link : null);
         }
         if (wasReady) {
             watches.use(null, true);
-            scheduleProbe(Duration.ZERO, this::search);
+            nextProbe.cancel();
+            attempts = 0;
+            searchAfter(Duration.ZERO);
         }
     }
 
-    /** An endpoint. While a server is ready, no other one has a connection. */
+    /** A connection to an endpoint. */
     private final class Candidate {
         private final Endpoint endpoint;
-        private int turn = ThreadLocalRandom.current().nextInt();
-        private @Nullable GrpcConnection connection;
-        private @Nullable Probe probe;
-        private String problem = "";
+        private final ServerLink link;
+        private boolean isProbing;
+        private long probedNanos;
 
         Candidate(Endpoint endpoint) {
             this.endpoint = endpoint;
+            int turn = turns.merge(endpoint, ThreadLocalRandom.current().nextInt(), (last, first) -> last + 1);
+            link = new ServerLink(connector.open(endpoint, turn, (lost, reason) -> onLost(reason)));
         }
 
         void probe() {
-            if (probe == null) {
-                GrpcConnection open = connection == null ? connector.open(endpoint, turn++, this::onLost) : connection;
-                connection = open;
-                probe = new Probe(open);
-                open.start(probe);
+            if (!isProbing && candidates.contains(this)) {
+                isProbing = true;
+                probedNanos = System.nanoTime();
+                link.start(new Probe());
             }
         }
 
-        private void onLost(GrpcConnection lost, String reason) {
-            if (lost.equals(connection)) {
+        private void onLost(String reason) {
+            if (candidates.contains(this)) {
                 onProblem(this, reason, null);
                 disconnect();
             }
         }
 
         void disconnect() {
-            GrpcConnection old = connection;
-            connection = null;
-            probe = null;
-            if (old != null) {
-                old.retire("the connection to " + endpoint + " has ended");
-                connector.schedule(options.interval(), old::failRecoverableWrites);
-                connector.schedule(options.requestTimeout(), () -> old.close("no response"));
-            }
+            candidates.remove(this);
+            GrpcConnection old = link.connection;
+            old.retire("the connection to " + endpoint + " has ended");
+            connector.schedule(options.interval(), old::failRecoverableWrites);
+            connector.schedule(options.requestTimeout(), () -> old.close("no response"));
         }
 
         private final class Probe extends GrpcCall {
-            private final GrpcConnection probed;
             private final long knownRevision = listener.revision();
             private Worker.Timer timer;
 
-            Probe(GrpcConnection probed) {
+            Probe() {
                 super(UnaryCall.SERVICE + "Probe", options.probe());
-                this.probed = probed;
                 timer = connector.schedule(options.interval(), this::onLate);
             }
 
             private void onLate() {
-                timer = connector.schedule(CONNECTION_TIMEOUT, () -> onLost(probed, "no response"));
+                timer = connector.schedule(CONNECTION_TIMEOUT, () -> onLost("no response"));
                 onProblem(
                         Candidate.this,
                         "no response within " + options.interval().toMillis() + " ms",
@@ -246,11 +303,8 @@ public final class ServerSelector {
             /** Returns false if the connection was given up in the meantime. */
             private boolean finish() {
                 timer.cancel();
-                boolean isCurrent = probe == this;
-                if (isCurrent) {
-                    probe = null;
-                }
-                return isCurrent;
+                isProbing = false;
+                return candidates.contains(Candidate.this);
             }
 
             @Override
@@ -260,9 +314,9 @@ public final class ServerSelector {
 
             @Override
             void onMessage(byte[] message) throws IOException {
-                ServerState state = ServerState.parseFrom(message);
+                ServerState response = ServerState.parseFrom(message);
                 if (finish()) {
-                    onReady(Candidate.this, probed, state, knownRevision);
+                    onReady(Candidate.this, response, knownRevision);
                 }
             }
 
@@ -274,11 +328,8 @@ public final class ServerSelector {
                 String reason = status.code() == CallStatus.UNIMPLEMENTED
                         ? "this is not a Fairlead server with feature level 4 or later"
                         : status.message().replace("etcdserver: ", "");
-                onProblem(Candidate.this, reason, new Selection(Candidate.this, probed, false, status.toRejection()));
-                Selection current = selection;
-                if (current != null
-                        && current.candidate != Candidate.this
-                        && options.endpoints().size() == 1) {
+                onProblem(Candidate.this, reason, new Selection(Candidate.this, false, status.toRejection()));
+                if (!isSelected(Candidate.this) && (isReady() || endpoints.size() == 1)) {
                     disconnect(); // The next connection may reach another server behind the same name.
                 }
             }

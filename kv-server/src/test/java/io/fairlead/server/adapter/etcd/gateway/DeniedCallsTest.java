@@ -40,6 +40,7 @@ import io.fairlead.kv.proto.WatchRequest;
 import io.fairlead.kv.remote.StoreRead;
 import io.fairlead.kv.remote.StoreRenewal;
 import io.fairlead.kv.remote.StoreWrite;
+import io.fairlead.kv.remote.StreamRequest;
 import io.fairlead.server.AdapterSupport;
 import io.fairlead.server.GrpcTestClient;
 import io.fairlead.server.HttpTester;
@@ -130,6 +131,11 @@ class DeniedCallsTest {
             entry(
                     "fairlead.store.Store/Renew",
                     StoreRenewal.newBuilder().setLease(LEASE).build()),
+            Map.entry(
+                    "fairlead.store.Store/Session",
+                    StreamRequest.newBuilder()
+                            .setRenewal(StoreRenewal.newBuilder().setLease(LEASE))
+                            .build()),
             entry(
                     "fairlead.store.Store/Write",
                     StoreWrite.newBuilder()
