@@ -25,7 +25,18 @@ final class Addresses {
         }
 
         String host() {
-            return URI.create(endpoint).getHost();
+            return Endpoints.hostOf(endpoint);
+        }
+
+        /** The JDK's HTTP client needs an IP address in place of a name with an underscore. */
+        Address usable() throws UnknownHostException {
+            return isResolved() || !host().contains("_") ? this : at(InetAddress.getByName(host()));
+        }
+
+        private Address at(InetAddress address) {
+            String ip = address.getHostAddress();
+            return new Address(
+                    endpoint, endpoint.replace("://" + host(), "://" + (ip.contains(":") ? "[" + ip + "]" : ip)));
         }
     }
 
@@ -62,8 +73,7 @@ final class Addresses {
         try {
             InetAddress[] all = InetAddress.getAllByName(address.host());
             for (int i = 1; i < all.length; i++) {
-                String ip = all[i].getHostAddress();
-                String url = endpoint.replace("://" + address.host(), "://" + (ip.contains(":") ? "[" + ip + "]" : ip));
+                String url = address.at(all[i]).url();
                 ProxySelector proxies = ProxySelector.getDefault();
                 // Credentials must not reach a proxy from which the name is exempt.
                 if (proxies == null || proxies.select(URI.create(url)).equals(proxies.select(URI.create(endpoint)))) {

@@ -1,14 +1,7 @@
 package io.fairlead.client;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyStore;
-import java.security.cert.Certificate;
-import java.security.cert.CertificateFactory;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Collection;
@@ -21,8 +14,9 @@ import java.util.UUID;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Configures a {@link FairleadClient}. Invalid values cause an {@link IllegalArgumentException}. Not thread-safe. */
@@ -180,26 +174,22 @@ public final class ClientBuilder {
     /**
      * {@return this, trusting only the given certificate authorities}
      *
-     * @param file PEM certificates; default: those that the JVM trusts
+     * @param file PEM certificates, which are read for each connection; default: those that the JVM trusts
      */
     public ClientBuilder trustedCa(Path file) {
-        try (InputStream in = Files.newInputStream(file)) {
-            KeyStore store = KeyStore.getInstance("PKCS12");
-            store.load(null, null);
-            for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-                store.setCertificateEntry("ca" + store.size(), one);
-            }
-            if (store.size() == 0) {
-                throw new IOException("it has no certificate");
-            }
-            TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-            trust.init(store);
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, trust.getTrustManagers(), null);
-            return sslContext(context);
-        } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("cannot read the CA certificates in " + file + ": " + e, e);
-        }
+        Objects.requireNonNull(file, "file");
+        return tls(() -> new KeyManager[0], () -> TlsLoader.trusting(file));
+    }
+
+    /**
+     * {@return this, with TLS settings that can be renewed} Both are called now and for each connection. If they throw
+     * later, the previous settings are used.
+     *
+     * @param keys the client certificate; empty for none
+     * @param trust the trusted authorities
+     */
+    public ClientBuilder tls(Supplier<KeyManager[]> keys, Supplier<TrustManager[]> trust) {
+        return sslContext(new NamedTlsContext(new TlsLoader(keys, trust), ""));
     }
 
     /**

@@ -35,9 +35,11 @@ final class Endpoints {
             throw new IllegalArgumentException("an endpoint must not contain credentials: set a token or a password");
         }
         boolean hasScheme = text.contains("://");
+        String url = hasScheme ? text : (hasTls ? "https://" : "http://") + text;
         URI uri;
         try {
-            uri = new URI(hasScheme ? text : (hasTls ? "https://" : "http://") + text).parseServerAuthority();
+            // URI finds no host in a name with an underscore.
+            uri = new URI(url.replace('_', 'x')).parseServerAuthority();
         } catch (URISyntaxException e) {
             throw invalid(text, e.getReason().toLowerCase(Locale.ROOT));
         }
@@ -52,8 +54,13 @@ final class Endpoints {
             throw invalid(text, "TLS is configured, so it must start with https://");
         }
         int port = uri.getPort() < 0 && !hasScheme ? DEFAULT_PORT : uri.getPort();
-        return scheme + "://" + uri.getHost() + (port < 0 ? "" : ":" + port)
-                + uri.getRawPath().replaceFirst("/+$", "");
+        return scheme + "://" + hostOf(url) + (port < 0 ? "" : ":" + port)
+                + URI.create(url).getRawPath().replaceFirst("/+$", "");
+    }
+
+    /** Returns the host of a valid endpoint. An IPv6 address has brackets. */
+    static String hostOf(String url) {
+        return URI.create(url).getRawAuthority().replaceFirst(":[0-9]*$", "");
     }
 
     private static IllegalArgumentException invalid(String text, String reason) {

@@ -20,11 +20,13 @@ final class Http implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     private final HttpClient client;
+    private final @Nullable SSLContext tls;
     private final @Nullable Thread selector;
     private final Map<String, Http> byHost = new HashMap<>();
     private boolean isClosed;
 
     Http(@Nullable SSLContext tls) {
+        this.tls = tls;
         HttpClient.Builder builder = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(CONNECT_TIMEOUT)
@@ -48,7 +50,10 @@ final class Http implements AutoCloseable {
         if (isClosed) {
             throw new IOException("the client is closed");
         }
-        return byHost.computeIfAbsent(host, any -> new Http(new NamedTlsContext(client.sslContext(), host)));
+        return byHost.computeIfAbsent(
+                host,
+                any -> new Http(new NamedTlsContext(
+                        tls == null && host.contains("_") ? TlsLoader.ofJvm() : client::sslContext, host)));
     }
 
     /** Returns when the headers have arrived. The caller must close the response. */

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpTimeoutException;
 import java.nio.channels.UnresolvedAddressException;
@@ -111,7 +112,8 @@ final class Members implements AutoCloseable {
     }
 
     private <T> T attempt(Address member, Request request, Reader<T> reader) throws IOException {
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(member.url() + request.path))
+        Address target = member.usable();
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(target.url() + request.path))
                 .timeout(RESPONSE_TIMEOUT)
                 .header("content-type", request.contentType)
                 .method(request.method, HttpRequest.BodyPublishers.ofString(request.body));
@@ -119,7 +121,7 @@ final class Members implements AutoCloseable {
         if (!credentials.isEmpty()) {
             builder.header("authorization", credentials);
         }
-        Http sender = member.isResolved() && member.url().startsWith("https:") ? http.verifying(member.host()) : http;
+        Http sender = target.isResolved() && member.url().startsWith("https:") ? http.verifying(member.host()) : http;
         Response response = sender.send(builder.build(), READ_TIMEOUT);
         try {
             if (response.status() >= 400 && response.status() != 404 && response.status() != 410) {
@@ -169,7 +171,7 @@ final class Members implements AutoCloseable {
     /** The exceptions of the JDK's HTTP client often have no message. */
     static String describe(IOException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnresolvedAddressException) {
+            if (cause instanceof UnresolvedAddressException || cause instanceof UnknownHostException) {
                 return "unknown host";
             }
             if (cause instanceof SSLException) {

@@ -2,6 +2,7 @@ package io.fairlead.client;
 
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -13,34 +14,45 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
-/** Verifies certificates against one host name, although the connections are made to its IP addresses. */
+/**
+ * Takes the current TLS settings for each connection. With a host, it verifies certificates against that name, although
+ * the connections are made to its IP addresses.
+ */
 final class NamedTlsContext extends SSLContext {
-    NamedTlsContext(SSLContext tls, String host) {
-        super(new Engines(tls, host.replaceFirst("\\.$", "")), tls.getProvider(), tls.getProtocol());
+    NamedTlsContext(Supplier<SSLContext> current, String host) {
+        this(current.get(), current, host);
+    }
+
+    private NamedTlsContext(SSLContext first, Supplier<SSLContext> current, String host) {
+        super(new Engines(first, current, host.replaceFirst("\\.$", "")), first.getProvider(), first.getProtocol());
     }
 
     private static final class Engines extends SSLContextSpi {
         private final SSLContext tls;
+        private final Supplier<SSLContext> current;
         private final String host;
 
-        Engines(SSLContext tls, String host) {
+        Engines(SSLContext tls, Supplier<SSLContext> current, String host) {
+            this.current = current;
             this.tls = tls;
             this.host = host;
         }
 
         private SSLParameters withName(SSLParameters parameters) {
-            parameters.setServerNames(List.of(new SNIHostName(host)));
+            if (!host.isEmpty() && !host.contains("_")) {
+                parameters.setServerNames(List.of(new SNIHostName(host)));
+            }
             return parameters;
         }
 
         @Override
         protected SSLEngine engineCreateSSLEngine(String address, int port) {
-            return tls.createSSLEngine(host, port);
+            return current.get().createSSLEngine(host.isEmpty() ? address : host, port);
         }
 
         @Override
         protected SSLEngine engineCreateSSLEngine() {
-            return tls.createSSLEngine(host, -1);
+            return engineCreateSSLEngine(host, -1);
         }
 
         @Override

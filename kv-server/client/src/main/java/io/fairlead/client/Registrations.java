@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +43,7 @@ final class Registrations implements AutoCloseable {
     private String localAddress() {
         for (String endpoint : endpoints) {
             try (DatagramSocket socket = new DatagramSocket()) {
-                socket.connect(new InetSocketAddress(
-                        InetAddress.getByName(URI.create(endpoint).getHost()), 1));
+                socket.connect(new InetSocketAddress(InetAddress.getByName(Endpoints.hostOf(endpoint)), 1));
                 if (!socket.getLocalAddress().isAnyLocalAddress()) {
                     return socket.getLocalAddress().getHostAddress();
                 }

@@ -14,6 +14,7 @@ class EndpointsTest {
             ' n2:1, n1:2 ,,n2:1'            | http://n1:2 http://n2:1
             HTTPS://lb.example/fairlead/    | https://lb.example/fairlead
             [::1]:2379                      | http://[::1]:2379
+            stack_member/a_b                | http://stack_member:2379/a_b
             """)
     void addresses_are_read_as_people_write_them(String text, String urls) {
         assertThat(String.join(" ", Endpoints.parse(List.of(text), false))).isEqualTo(urls);
@@ -24,7 +25,7 @@ class EndpointsTest {
             ''                  | false | no endpoints
             n1:abc              | false | port
             n1:99999            | false | 'n1:99999'
-            my_host:2379        | false | hostname
+            -host:2379          | false | hostname
             ftp://n1            | false | http://n1:2379
             http://u:secret@n1  | false | credentials
             http://n1:2379      | true  | https://

@@ -384,8 +384,9 @@ public final class Kvctl {
      */
     private @Nullable String environmentValue(OptionSpec option) {
         String name = option.longestName();
-        boolean isOverridden = (name.equals("--user") && isOnCommandLine("--token"))
-                || (name.equals("--token") && isOnCommandLine("--user"));
+        List<String> credentials = List.of("--user", "--token", "--token-file");
+        boolean isOverridden =
+                credentials.contains(name) && credentials.stream().anyMatch(this::isOnCommandLine);
         return isOverridden ? null : session.prefixedEnvironmentVariable(environmentVariableName(option));
     }
 

@@ -8,11 +8,12 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.SslManagerBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreBundle;
 import org.springframework.boot.ssl.pem.PemSslStoreDetails;
 
@@ -50,7 +51,10 @@ final class ClientFactory {
             builder.cacheDirectory(null);
         }
         setCredentials(builder, properties);
-        sslContext(properties.tls()).ifPresent(builder::sslContext);
+        managers(properties.tls())
+                .ifPresent(current -> builder.tls(
+                        () -> current.get().getKeyManagers(),
+                        () -> current.get().getTrustManagers()));
         return builder;
     }
 
@@ -71,7 +75,7 @@ final class ClientFactory {
 
     private static String read(String file) {
         try {
-            return Files.readString(Path.of(file));
+            return Files.readString(Path.of(file)).replace("\uFEFF", "");
         } catch (IOException e) {
             throw new UncheckedIOException(
                     "cannot read the token file " + file
@@ -81,7 +85,7 @@ final class ClientFactory {
     }
 
     /** The application's SSL bundles do not exist yet when configuration is imported, so this makes its own. */
-    private static Optional<SSLContext> sslContext(FairleadCloudProperties.Tls tls) {
+    private static Optional<Supplier<SslManagerBundle>> managers(FairleadCloudProperties.Tls tls) {
         Optional<String> authority = given(tls.trustedCa());
         Optional<String> certificate = given(tls.certificate());
         if (certificate.isPresent() != given(tls.privateKey()).isPresent()) {
@@ -91,12 +95,12 @@ final class ClientFactory {
         if (authority.isEmpty() && certificate.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(SslBundle.of(new PemSslStoreBundle(
+        return Optional.of(() -> SslBundle.of(new PemSslStoreBundle(
                         certificate
                                 .map(file ->
                                         PemSslStoreDetails.forCertificate(file).withPrivateKey(tls.privateKey()))
                                 .orElse(null),
                         authority.map(PemSslStoreDetails::forCertificate).orElse(null)))
-                .createSslContext());
+                .getManagers());
     }
 }

@@ -12,8 +12,9 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.File;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +33,7 @@ public record ClientTlsConfig(
         boolean encryptsByDefault) {
     /** Returns the TLS context for an endpoint, or null if the connection uses plaintext. */
     @Nullable SslContext sslContextFor(Endpoint endpoint) {
-        return usesTls(endpoint) ? buildContext() : null;
+        return usesTls(endpoint) ? buildContext(endpoint) : null;
     }
 
     /** Returns whether connections to an endpoint use TLS. */
@@ -43,11 +44,11 @@ public record ClientTlsConfig(
     }
 
     /** Returns the TLS context for the JDK's own clients. */
-    public SSLContext jdkContext() {
-        return ((JdkSslContext) buildContext()).context();
+    public SSLContext jdkContext(Endpoint endpoint) {
+        return ((JdkSslContext) buildContext(endpoint)).context();
     }
 
-    private SslContext buildContext() {
+    private SslContext buildContext(Endpoint endpoint) {
         if ((certificate == null) != (key == null)) {
             throw CommandException.badArguments("--cert and --key must be set together");
         }
@@ -62,6 +63,8 @@ public record ClientTlsConfig(
             CipherOrder.putFastestFirst(builder);
             if (skipsVerification) {
                 builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
+            } else if (endpoint.host().contains("_")) {
+                builder.trustManager(new NamedHostTrust(caFile, endpoint.host()));
             } else if (caFile != null) {
                 builder.trustManager(caFile);
             }
@@ -69,7 +72,7 @@ public record ClientTlsConfig(
                 builder.keyManager(certificate, key);
             }
             return builder.build();
-        } catch (SSLException | IllegalArgumentException e) {
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw CommandException.badArguments("cannot load the TLS certificate or key: " + cause.getMessage());
         }

@@ -16,6 +16,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.Future;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HashMap;
@@ -70,7 +71,8 @@ public final class ClusterClient implements AutoCloseable {
             Duration keepAliveTime,
             Duration keepAliveTimeout,
             Consumer<String> debugLog,
-            Failover failover) {
+            Failover failover,
+            @Nullable TokenFile tokenFile) {
         /** Creates settings that start with the first endpoint. */
         public Config(
                 List<Endpoint> endpoints,
@@ -92,13 +94,42 @@ public final class ClusterClient implements AutoCloseable {
                     keepAliveTime,
                     keepAliveTimeout,
                     debugLog,
-                    new Failover(endpoints));
+                    new Failover(endpoints),
+                    null);
+        }
+
+        /** Returns these settings with the API token from a file, if one is given. */
+        public Config withTokenFile(String option, @Nullable Path file) {
+            if (file == null || file.toString().isEmpty()) {
+                return this;
+            }
+            if (user != null || apiToken != null) {
+                throw CommandException.badArguments(option + " cannot be combined with a user or another token");
+            }
+            return new Config(
+                    endpoints,
+                    tls,
+                    null,
+                    null,
+                    dialTimeout,
+                    timeout,
+                    keepAliveTime,
+                    keepAliveTimeout,
+                    debugLog,
+                    failover,
+                    new TokenFile(option, file));
+        }
+
+        @Override
+        public @Nullable String apiToken() {
+            return tokenFile == null ? apiToken : tokenFile.current();
         }
 
         /** Returns the value of the HTTP header {@code Authorization}, if there are credentials. */
         public Optional<String> authorization() {
-            return apiToken != null
-                    ? Optional.of("Bearer " + apiToken)
+            String current = apiToken();
+            return current != null
+                    ? Optional.of("Bearer " + current)
                     : Optional.ofNullable(user)
                             .map(login -> "Basic "
                                     + Base64.getEncoder()
@@ -117,7 +148,8 @@ public final class ClusterClient implements AutoCloseable {
                     keepAliveTime,
                     keepAliveTimeout,
                     debugLog,
-                    others.equals(endpoints) ? failover : new Failover(others));
+                    others.equals(endpoints) ? failover : new Failover(others),
+                    null);
         }
     }
 

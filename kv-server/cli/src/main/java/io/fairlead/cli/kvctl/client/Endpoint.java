@@ -1,8 +1,10 @@
 package io.fairlead.cli.kvctl.client;
 
 import io.fairlead.cli.kvctl.common.CommandException;
+import java.net.InetAddress;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,15 +21,32 @@ public record Endpoint(String text, String scheme, String host, int port) {
         int colon = text.indexOf("://");
         String scheme = colon < 0 ? "" : text.substring(0, colon);
         try {
-            URI uri = new URI("any://" + (colon < 0 ? text : text.substring(colon + 3)));
+            String address = colon < 0 ? text : text.substring(colon + 3);
+            // URI finds no host in a name with an underscore.
+            String legal = address.replace('_', 'x');
+            URI uri = new URI("any://" + legal);
             if (uri.getHost() != null && (scheme.isEmpty() || scheme.equals("http") || scheme.equals("https"))) {
-                return new Endpoint(text, scheme, uri.getHost(), uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
+                int start = uri.getRawUserInfo() == null ? 0 : legal.indexOf('@') + 1;
+                return new Endpoint(
+                        text,
+                        scheme,
+                        address.substring(start, start + uri.getHost().length()),
+                        uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort());
             }
         } catch (URISyntaxException e) {
             // Reported by the exception below.
         }
         throw CommandException.badArguments(
                 "invalid endpoint '" + text + "': use host:port, http://host:port or https://host:port");
+    }
+
+    /** Returns the host for the JDK's HTTP client, which needs an address in place of a name with an underscore. */
+    String httpHost() throws UnknownHostException {
+        if (!host.contains("_")) {
+            return host;
+        }
+        String address = InetAddress.getByName(host).getHostAddress();
+        return address.contains(":") ? "[" + address + "]" : address;
     }
 
     // Written by hand, because linking a record's generated methods takes 5% of a short command's run time.

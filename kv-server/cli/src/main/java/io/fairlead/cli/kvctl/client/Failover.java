@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * <p><b>Threads:</b> any.
  */
 public final class Failover {
+    private static final int SOLE_ENDPOINT_ATTEMPTS = 3;
+
     private final List<Endpoint> endpoints;
     private volatile @Nullable Endpoint preferred;
 
@@ -47,6 +49,13 @@ public final class Failover {
         }
     }
 
+    /** Queues another attempt after a timeout, because a single address may be a load balancer with one hung member. */
+    void repeatSoleEndpoint(List<Endpoint> queue) {
+        if (endpoints.size() == 1 && queue.size() < SOLE_ENDPOINT_ATTEMPTS) {
+            queue.addAll(endpoints);
+        }
+    }
+
     void preferNext() {
         prefer(order().get(1 % endpoints.size()));
     }
@@ -76,6 +85,8 @@ public final class Failover {
                 }
                 if (needsLeader && e.isNoLeader()) {
                     queue.add(endpoint);
+                } else if (e.reason().equals("no response")) {
+                    repeatSoleEndpoint(queue);
                 }
                 failures.put(endpoint, e);
                 last = e;

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -52,7 +53,7 @@ public final class HttpApiClient {
     private static final String JSON = "application/json";
     private static final String EVENTS = "text/event-stream";
     private static final long RETRY_PAUSE_MILLIS = 200;
-    private static final long STREAM_PROBE_SECONDS = 5;
+    private static final long STREAM_PROBE_MILLIS = 5_000;
     private static final Duration LONG_TIMEOUT = Duration.ofMinutes(10);
     private static final Duration BATCH_TIMEOUT = Duration.ofSeconds(30);
 
@@ -231,7 +232,9 @@ public final class HttpApiClient {
             CallException unavailable = null;
             CallException unreachable = null;
             List<CallException> failures = new ArrayList<>();
-            for (Endpoint endpoint : endpoints()) {
+            List<Endpoint> queue = endpoints();
+            for (int i = 0; i < queue.size(); i++) {
+                Endpoint endpoint = queue.get(i);
                 try {
                     HttpResponse<String> response = sendToEndpoint(endpoint, request);
                     if (response.statusCode() / 100 == 2) {
@@ -250,6 +253,7 @@ public final class HttpApiClient {
                     }
                 } catch (IOException e) {
                     boolean wasSent = !(e instanceof ConnectException
+                            || e instanceof UnknownHostException
                             || e instanceof HttpConnectTimeoutException
                             || e instanceof SSLHandshakeException);
                     hasUnknownOutcome |= wasSent;
@@ -257,6 +261,9 @@ public final class HttpApiClient {
                     failures.add(unreachable);
                     if (wasSent && !isRepeatable) {
                         throw unreachable;
+                    }
+                    if (e instanceof HttpTimeoutException) {
+                        config.failover().repeatSoleEndpoint(queue);
                     }
                 }
             }
@@ -314,6 +321,9 @@ public final class HttpApiClient {
         if (failure instanceof HttpTimeoutException) {
             return "no response";
         }
+        if (failure instanceof UnknownHostException) {
+            return "unknown host";
+        }
         if (failure instanceof ConnectException) {
             return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
                             .anyMatch(UnresolvedAddressException.class::isInstance)
@@ -339,9 +349,8 @@ public final class HttpApiClient {
 
     private HttpResponse<String> sendToEndpoint(Endpoint endpoint, Request call, Optional<String> authorization)
             throws IOException {
-        SslContext tls = config.tls().sslContextFor(endpoint);
-        URI address = URI.create(
-                (tls == null ? "http://" : "https://") + endpoint.host() + ":" + endpoint.port() + call.path);
+        URI address = URI.create((config.tls().usesTls(endpoint) ? "https://" : "http://") + endpoint.httpHost() + ":"
+                + endpoint.port() + call.path);
         HttpRequest.Builder request = HttpRequest.newBuilder(address).timeout(call.timeout);
         if (call.body.length == 0) {
             request.method(call.method, BodyPublishers.noBody());
@@ -354,10 +363,13 @@ public final class HttpApiClient {
         authorization.ifPresent(value -> request.header("Authorization", value));
         config.debugLog().accept(call.method + " " + call.path + " at " + endpoint);
         try {
-            HttpClient client = clients.computeIfAbsent(endpoint, any -> newClient(tls));
-            return call.type.equals(EVENTS)
-                    ? awaitEndOfStream(endpoint, client.sendAsync(request.build(), call.handler))
-                    : client.send(request.build(), call.handler);
+            HttpClient client = clients.computeIfAbsent(
+                    endpoint, any -> newClient(config.tls().sslContextFor(endpoint)));
+            BodyProgress body = new BodyProgress(call.handler);
+            return awaitEnd(endpoint, call, body, client.sendAsync(request.build(), body));
+        } catch (IOException e) {
+            clients.remove(endpoint); // The next attempt has a new connection, and the current TLS files.
+            throw e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new CommandException(CommandException.INTERRUPTED, "interrupted");
@@ -365,14 +377,21 @@ public final class HttpApiClient {
     }
 
     /** A stream without events looks like a member that hangs, so the member is probed while the stream is open. */
-    private HttpResponse<String> awaitEndOfStream(Endpoint endpoint, Future<HttpResponse<String>> stream)
+    private HttpResponse<String> awaitEnd(
+            Endpoint endpoint, Request call, BodyProgress body, Future<HttpResponse<String>> stream)
             throws IOException, InterruptedException {
+        boolean isStream = call.type.equals(EVENTS);
+        Duration maxStall = call.timeout.equals(config.timeout()) ? call.timeout : BATCH_TIMEOUT;
         try {
             while (true) {
                 try {
-                    return stream.get(STREAM_PROBE_SECONDS, TimeUnit.SECONDS);
+                    return stream.get(isStream ? STREAM_PROBE_MILLIS : RETRY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
                 } catch (TimeoutException e) {
-                    var unused = probe(endpoint, "/version", config.timeout());
+                    if (isStream) {
+                        var unused = probe(endpoint, "/version", config.timeout());
+                    } else if (body.hasStalledFor(maxStall)) {
+                        throw new HttpTimeoutException("the response has stalled");
+                    }
                 }
             }
         } catch (ExecutionException e) {

@@ -14,6 +14,7 @@ import io.fairlead.kv.keys.SystemKeys;
 import io.fairlead.kv.tree.TreePaths;
 import io.fairlead.server.service.registry.InstanceKey;
 import java.io.File;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -115,6 +116,12 @@ final class BridgeOptions {
     @Nullable String token;
 
     @Option(
+            names = "--peer-token-file",
+            paramLabel = "FILE",
+            description = "File with the token for Consul or Fairlead. It is read for each request.")
+    @Nullable Path tokenFile;
+
+    @Option(
             names = "--peer-tls",
             description = "Connect to the peer with TLS. --peer-cacert and --peer-cert imply this.")
     boolean usesTls;
@@ -204,7 +211,7 @@ final class BridgeOptions {
 
     /** The peer shares the cluster's timeouts, but never gets its credentials. */
     ClusterClient.Config peerConfig(PeerAddress address, CommandContext session) {
-        boolean isExplicit = user != null || token != null;
+        boolean isExplicit = user != null || token != null || tokenFile != null;
         String login =
                 Objects.requireNonNullElse(isExplicit ? user : session.prefixedEnvironmentVariable("PEER_USER"), "");
         String secret = Objects.requireNonNullElse(
@@ -214,7 +221,7 @@ final class BridgeOptions {
         require(login.isEmpty() || secret.isEmpty(), "use either --peer-user or --peer-token");
         require(login.isEmpty() || product != Product.CONSUL, "Consul has no users: use --peer-token");
         require(
-                secret.isEmpty() || product == Product.CONSUL || product == Product.FAIRLEAD,
+                (secret.isEmpty() && tokenFile == null) || product == Product.CONSUL || product == Product.FAIRLEAD,
                 product.scheme() + ":// takes no token: use --peer-user");
         require(secret.matches("[!-~]*"), "invalid --peer-token: it must be printable ASCII without spaces");
         require((certificate == null) == (key == null), "--peer-cert and --peer-key must be set together");
@@ -231,15 +238,16 @@ final class BridgeOptions {
                                 : PasswordPrompt.read(session.terminal(), "Password at the peer: "));
         ClusterClient.Config local = session.client().config();
         return new ClusterClient.Config(
-                address.endpoints(),
-                new ClientTlsConfig(caFile, certificate, key, false, usesTls),
-                credentials,
-                secret.isEmpty() ? null : secret,
-                local.dialTimeout(),
-                local.timeout(),
-                local.keepAliveTime(),
-                local.keepAliveTimeout(),
-                local.debugLog());
+                        address.endpoints(),
+                        new ClientTlsConfig(caFile, certificate, key, false, usesTls),
+                        credentials,
+                        secret.isEmpty() ? null : secret,
+                        local.dialTimeout(),
+                        local.timeout(),
+                        local.keepAliveTime(),
+                        local.keepAliveTimeout(),
+                        local.debugLog())
+                .withTokenFile("--peer-token-file", tokenFile);
     }
 
     private static void require(boolean condition, String message) {

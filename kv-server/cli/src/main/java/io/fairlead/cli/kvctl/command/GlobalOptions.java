@@ -9,6 +9,7 @@ import io.fairlead.cli.kvctl.output.PasswordPrompt;
 import io.fairlead.cli.kvctl.output.Terminal;
 import java.io.File;
 import java.lang.reflect.Field;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -89,6 +90,13 @@ public final class GlobalOptions {
             description = "API token to authenticate with, instead of --user. Prefer the environment variable"
                     + " KVCTL_TOKEN, because other users of this machine can see arguments.")
     @Nullable String token;
+
+    @Option(
+            names = "--token-file",
+            scope = ScopeType.INHERIT,
+            paramLabel = "FILE",
+            description = "File with the API token. It is read for each request, so the token can be rotated.")
+    @Nullable Path tokenFile;
 
     @Option(
             names = "--cacert",
@@ -202,18 +210,19 @@ public final class GlobalOptions {
     ClusterClient.Config explicitConfig(Terminal terminal) {
         String apiToken = apiToken();
         return new ClusterClient.Config(
-                resolveEndpoints().stream()
-                        .map(String::strip)
-                        .map(Endpoint::parse)
-                        .toList(),
-                new ClientTlsConfig(caFile, certificate, key, skipsTlsVerification, !insecureTransport),
-                credentials(terminal),
-                apiToken,
-                dialTimeout,
-                commandTimeout,
-                keepAliveTime,
-                keepAliveTimeout,
-                debug ? terminal::warn : call -> {});
+                        resolveEndpoints().stream()
+                                .map(String::strip)
+                                .map(Endpoint::parse)
+                                .toList(),
+                        new ClientTlsConfig(caFile, certificate, key, skipsTlsVerification, !insecureTransport),
+                        credentials(terminal),
+                        apiToken,
+                        dialTimeout,
+                        commandTimeout,
+                        keepAliveTime,
+                        keepAliveTimeout,
+                        debug ? terminal::warn : call -> {})
+                .withTokenFile("--token-file", tokenFile);
     }
 
     private List<String> resolveEndpoints() {

@@ -56,7 +56,7 @@ final class KeyRecovery implements RecoverCommands.Recovery {
         if (request.key().isEmpty() || range.isEmpty()) {
             throw CommandException.badArguments("the range is empty: name a KEY, and an END after it or --prefix");
         }
-        if (request.key().startsWith(SYSTEM)) {
+        if (isReserved(request.key())) {
             throw CommandException.badArguments("keys below " + SystemKeys.ROOT + " belong to the server"
                     + "\n  use 'kvctl recover document' or 'kvctl recover namespace', or restore the whole backup");
         }
@@ -64,12 +64,16 @@ final class KeyRecovery implements RecoverCommands.Recovery {
 
     @Override
     public boolean selects(ByteString key) {
-        return !key.startsWith(SYSTEM) && range.contains(key.toByteArray());
+        return !isReserved(key) && range.contains(key.toByteArray());
+    }
+
+    private static boolean isReserved(ByteString key) {
+        return key.startsWith(SYSTEM) && !key.startsWith(ByteString.copyFromUtf8(SystemKeys.STORES));
     }
 
     @Override
     public void run(BackupExtract backup, RecoveryPlan plan) throws IOException {
-        if (range.overlaps(KeyRange.ofPrefix(SYSTEM.toByteArray()))) {
+        if (!request.key().startsWith(SYSTEM) && range.overlaps(KeyRange.ofPrefix(SYSTEM.toByteArray()))) {
             context.terminal().warn("Note: the server's keys below " + SystemKeys.ROOT + " are left out");
         }
         RangeIterator cluster = RateLimitRetry.call(() -> new RangeIterator(context.client(), request, 0, false));
@@ -121,6 +125,9 @@ final class KeyRecovery implements RecoverCommands.Recovery {
             plan.show(Outcome.UNCHANGED, name, "", "");
         } else if (outcome == Outcome.KEEP) {
             plan.show(outcome, name, saved == null ? "not in the backup" : "differs from the backup", "");
+        } else if (RollbackCommand.belongsToLock(present)
+                || (savedLease != 0 && RollbackCommand.belongsToLock(saved))) {
+            plan.show(Outcome.SKIP, name, "it belongs to a lock", "");
         } else if (!includesLeased && (savedLease != 0 || presentLease != 0)) {
             // A lock that was released must not return, even though its holder's lease lives on.
             plan.show(Outcome.SKIP, name, "it has a lease; see --leased", "");

@@ -18,7 +18,8 @@ import picocli.CommandLine.Option;
 
 /** The arguments that select the resource of a grant. The member validates the names. */
 final class ResourceArguments {
-    static final String TYPES = "The type of resource: namespace, group, service, node, document, znode or consul-key.";
+    static final String TYPES =
+            "The type of resource: namespace, group, service, node, document, store, znode or consul-key.";
     static final String NAME = "The name of the resource. A trailing * makes it a prefix; put it in quotes.";
 
     private static final String QUOTE = "put the name in quotes, as in 'orders-*', or use --prefix";

@@ -2,6 +2,7 @@ package io.fairlead.cli.kvctl.command;
 
 import com.google.protobuf.ByteString;
 import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.keys.SystemKeys;
 
 /** Leaves the records of protection and change requests out of a copy, because no cluster lets a client put them. Webhooks are left out too, because a copy would send each event again. */
@@ -11,6 +12,7 @@ final class ReviewRecordFilter {
 
     private boolean hasWarned;
     private boolean hasWarnedOfWebhooks;
+    private boolean hasWarnedOfLocks;
 
     boolean skips(ByteString key, Terminal terminal) {
         boolean isRecord = key.startsWith(PREFIX);
@@ -24,6 +26,11 @@ final class ReviewRecordFilter {
             hasWarnedOfWebhooks = true;
             terminal.warn("webhooks are not copied; use 'kvctl webhook' on the destination");
         }
-        return isRecord || isWebhook;
+        boolean isLock = LockPatterns.isStoreRequest(key);
+        if (isLock && !hasWarnedOfLocks) {
+            hasWarnedOfLocks = true;
+            terminal.warn("the locks of fairlead-store are not copied, because nobody would release them");
+        }
+        return isRecord || isWebhook || isLock;
     }
 }

@@ -8,6 +8,7 @@ import io.fairlead.cli.kvctl.output.ConfirmationPrompt;
 import io.fairlead.cli.kvctl.output.Escapes;
 import io.fairlead.cli.kvctl.output.Plurals;
 import io.fairlead.cli.kvctl.output.Terminal;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.proto.Compare;
 import io.fairlead.kv.proto.Compare.CompareResult;
 import io.fairlead.kv.proto.Compare.CompareTarget;
@@ -24,6 +25,7 @@ import io.fairlead.kv.proto.TxnResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -113,6 +115,10 @@ public final class RollbackCommand implements Runnable {
         Map<Long, Boolean> leaseIsAlive = new HashMap<>();
         return differences.stream()
                 .filter(difference -> {
+                    if (belongsToLock(difference.before()) || belongsToLock(difference.after())) {
+                        session.terminal().warn("skipped the key of a lock: " + Escapes.singleLine(difference.key()));
+                        return false;
+                    }
                     KeyValue target = difference.after();
                     boolean isRestorable = target == null
                             || target.getLease() == 0
@@ -179,5 +185,13 @@ public final class RollbackCommand implements Runnable {
                                 .setValue(target.getValue())
                                 .setLease(target.getLease()))
                         .build();
+    }
+
+    /** Changing such a key would take a lock from its holder, revive a released one, or lower the fencing tokens. */
+    static boolean belongsToLock(@Nullable KeyValue entry) {
+        return entry != null
+                && (LockPatterns.isRequest(entry.getKey(), entry.getLease())
+                        || (entry.getKey().endsWith(ByteString.copyFromUtf8("/token-offset"))
+                                && entry.getValue().toStringUtf8().matches("[0-9]{13,}")));
     }
 }

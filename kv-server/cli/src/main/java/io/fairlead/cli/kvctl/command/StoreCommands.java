@@ -41,6 +41,13 @@ public final class StoreCommands {
             description = "The keyPrefix of the application. Default: " + KeyLayout.DEFAULT_PREFIX + ".")
     private String keyPrefix = KeyLayout.DEFAULT_PREFIX;
 
+    @Option(
+            names = {"-n", "--namespace"},
+            paramLabel = "NAME",
+            scope = ScopeType.INHERIT,
+            description = "The namespace of the store. Default: none.")
+    private @Nullable String namespace;
+
     public StoreCommands(CommandContext context) {
         this.context = context;
     }
@@ -176,7 +183,9 @@ public final class StoreCommands {
 
     private KeyLayout.Prefixed layout() {
         try {
-            return KeyLayout.below(keyPrefix);
+            return namespace == null
+                    ? KeyLayout.below(keyPrefix)
+                    : KeyLayout.below(keyPrefix).inNamespace(namespace);
         } catch (IllegalArgumentException e) {
             throw new CommandException(CommandException.BAD_OPTION, "invalid --key-prefix: " + e.getMessage());
         }

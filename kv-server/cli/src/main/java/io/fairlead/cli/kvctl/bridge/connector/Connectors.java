@@ -50,7 +50,7 @@ public final class Connectors implements AutoCloseable {
         this.scope = scope;
         localHttp = HttpPeer.withCredentials(records.keys().client().config());
         switch (address.product()) {
-            case NACOS -> addNacos(new NacosClient(new HttpPeer(peer, Map.of()), address.path(), peer.user()));
+            case NACOS -> addNacos(new NacosClient(new HttpPeer(peer, false), address.path(), peer.user()));
             case CONSUL -> addConsul(HttpPeer.withCredentials(peer));
             case ZOOKEEPER ->
                 addZooKeeper(new ZooKeeperSession(peer, address.path(), rules.copyTtl()), address.parameters());

@@ -12,6 +12,7 @@ import com.google.protobuf.ByteString;
 import io.fairlead.cli.kvctl.bridge.RejectedException;
 import io.fairlead.cli.kvctl.client.ClusterClient;
 import io.fairlead.cli.kvctl.client.Endpoint;
+import io.fairlead.cli.kvctl.common.CommandException;
 import io.fairlead.server.common.Json;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,11 +20,11 @@ import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.UnknownHostException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.StringJoiner;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import javax.net.ssl.HttpsURLConnection;
@@ -88,25 +89,34 @@ final class HttpPeer {
     }
 
     private final ClusterClient.Config config;
-    private final Map<String, String> commonHeaders;
-    private final Map<Endpoint, SSLSocketFactory> tls = new HashMap<>();
+    private final boolean sendsCredentials;
+    private final Map<Endpoint, SSLSocketFactory> tls = new ConcurrentHashMap<>();
     private final AtomicInteger preferred = new AtomicInteger();
 
-    HttpPeer(ClusterClient.Config config, Map<String, String> commonHeaders) {
+    HttpPeer(ClusterClient.Config config, boolean sendsCredentials) {
         this.config = config;
-        this.commonHeaders = commonHeaders;
-        config.endpoints().stream()
-                .filter(config.tls()::usesTls)
-                .forEach(one -> tls.put(one, config.tls().jdkContext().getSocketFactory()));
+        this.sendsCredentials = sendsCredentials;
+        config.endpoints().stream().filter(config.tls()::usesTls).forEach(this::loadTls);
+    }
+
+    private void loadTls(Endpoint endpoint) {
+        tls.put(endpoint, config.tls().jdkContext(endpoint).getSocketFactory());
+    }
+
+    /** A connection may have failed because the certificates were renewed. */
+    private void reloadTls(Endpoint endpoint) {
+        try {
+            if (tls.containsKey(endpoint)) {
+                loadTls(endpoint);
+            }
+        } catch (CommandException e) {
+            config.debugLog().accept("keeping the previous TLS settings: " + e.getMessage());
+        }
     }
 
     /** Sends the token or the password in {@code Authorization}, which Fairlead and Consul accept. */
     static HttpPeer withCredentials(ClusterClient.Config config) {
-        return new HttpPeer(
-                config,
-                config.authorization()
-                        .map(value -> Map.of("Authorization", value))
-                        .orElse(Map.of()));
+        return new HttpPeer(config, true);
     }
 
     /** Encodes alternating names and values as a query or a form. */
@@ -137,7 +147,9 @@ final class HttpPeer {
                 return sendTo(endpoints().get(index), method, path, body, headers);
             } catch (UncheckedIOException e) {
                 preferred.compareAndSet(index, (index + 1) % endpoints().size());
-                if (attempt == endpoints().size()) {
+                // A single address may be a load balancer.
+                if (attempt
+                        == Math.max(method.equals("GET") ? 2 : 1, endpoints().size())) {
                     throw e;
                 }
             }
@@ -172,6 +184,7 @@ final class HttpPeer {
         } catch (RejectedException e) {
             throw new UncheckedIOException(e.getMessage(), new IOException(e));
         } catch (IOException e) {
+            reloadTls(endpoint);
             throw new UncheckedIOException(
                     "no response from " + endpoint + ": "
                             + (e instanceof UnknownHostException ? "unknown host" : e.getMessage()),
@@ -191,7 +204,9 @@ final class HttpPeer {
         call.setReadTimeout((int) config.timeout().toMillis());
         call.setRequestProperty("Accept", "application/json, */*");
         call.setRequestProperty("Content-Type", "text/plain; charset=UTF-8");
-        commonHeaders.forEach(call::setRequestProperty);
+        if (sendsCredentials) {
+            config.authorization().ifPresent(value -> call.setRequestProperty("Authorization", value));
+        }
         return call;
     }
 }
