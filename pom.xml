@@ -35,6 +35,7 @@
     <module>kv-statemachine/store-spring-boot-starter</module>
     <module>jmh-benchmarks</module>
     <module>chaos-tests</module>
+    <module>chaos-tests/clients</module>
     <module>docs/api-check</module>
     <module>docs/examples</module>
   </modules>
