@@ -159,7 +159,6 @@ nav:
       - Architecture: architecture.md
       - Internals:
           - Threads: internals/threads.md
-          - Raft rules in the code: internals/raft.md
           - Log format: internals/log-format.md
           - Snapshots: internals/snapshots.md
           - Wire protocol: internals/wire-protocol.md

@@ -25,6 +25,10 @@
  *   <li>Linearizable reads (§8): {@link ReadRounds}, {@link LeaderReads} and {@link LeaderLease}.
  *   <li>Extensions: {@link LeadershipTransfer}; {@link RepairMode} for members that have lost data;
  *       {@link LeaderQuiescence}, which stops the heartbeats of idle groups.
+ *   <li>Details: {@link QuorumLatency} for a leader's quorum check, {@link Inflights} for pipelining (dissertation
+ *       §10.2.1), {@link CatchUpTracker} for new members (§4.2.1), and {@link SuccessorSelector} for transfers (§3.10).
+ *       {@link BackToBackWrites}, {@link DeferredAppends} and {@link CommitNotifier} send one client's consecutive
+ *       writes to a quorum first.
  * </ol>
  *
  * <p>{@code PaperFiguresTest} runs figures 7 and 8 of the paper, and is a good place to start a debugger.
