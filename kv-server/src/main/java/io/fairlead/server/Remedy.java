@@ -48,7 +48,8 @@ public final class Remedy {
             if (cause instanceof GroupStoppedException stopped && stopped.isHistoryConflict()) {
                 if (String.valueOf(stopped.getMessage()).contains(HistoryConflict.COPY)) {
                     return "To use the copy as a separate cluster, run force-new-cluster on it. If the member has moved here,"
-                            + " stop its other process, delete " + data.resolve("raft/1/conflict") + ", and start again";
+                            + " stop its other process, delete " + data.resolve("raft/1/conflict")
+                            + ", and start again";
                 }
                 return "To rejoin the other members, move the whole directory " + data + " aside, and start this server"
                         + " with all current members in --initial-cluster and with --initial-cluster-state existing."
