@@ -51,7 +51,7 @@ class RegistrySimulationTest {
     @Test
     void every_deployment_occurs_and_both_of_its_rules_check_all_their_cases() {
         Set<String> counted = new TreeSet<>();
-        for (long seed : List.of(5, 52, 54, 64, 98, 105, 118, 148)) {
+        for (long seed : List.of(5, 52, 54, 64, 98, 105, 118, 148, 74)) {
             Scenario scenario = RegistrySimulation.generateScenario(seed, Scenario.Limits.NONE);
 
             SimulationResult result = RegistrySimulation.run(scenario, false, (what, times) -> counted.add(what));
@@ -62,7 +62,7 @@ class RegistrySimulationTest {
         assertThat(counted)
                 .containsAll(named("deployments: ", List.of(Deployment.Kind.values())))
                 .containsAll(named("deployments of instances: ", List.of(InstanceKind.values())))
-                .containsAll(named("runs at feature level ", List.of(2, 3, FeatureLevel.SUPPORTED)))
+                .containsAll(named("runs at feature level ", List.of(2, 3, 4, FeatureLevel.SUPPORTED)))
                 .containsAll(named(
                         "R14 dead instances: ",
                         List.of(Reason.ENOUGH_LIVE, Reason.REPLACED, Reason.TAKEN, Reason.REFUSED)))

@@ -28,7 +28,8 @@ final class Snippets {
         FairleadStore store = FairleadStore.connect("https://a:2379,https://b:2379,https://c:2379")
                 .tls(Path.of("ca.crt"))
                 .token(token)
-                .keyPrefix("orders/")
+                .namespace("orders")
+                .keyPrefix("orders-api")
                 .open();
         return store;
     }
