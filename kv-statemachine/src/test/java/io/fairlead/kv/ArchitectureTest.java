@@ -13,6 +13,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTag;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.fairlead.kv.keys.LockPatterns;
 import io.fairlead.kv.keys.SystemKeys;
 
 /** Checks the allowed dependencies between the packages of this module. */
@@ -35,6 +36,7 @@ class ArchitectureTest {
     private static final String REQUEST = "io.fairlead.kv.request..";
     private static final String ROCKS = "io.fairlead.kv.rocks..";
     private static final String SPACE = "io.fairlead.kv.space..";
+    private static final String STORE_PROTO = "io.fairlead.kv.remote..";
     private static final String TABLE = "io.fairlead.kv.table..";
     private static final String TXN = "io.fairlead.kv.txn..";
     private static final String WAL = "io.fairlead.kv.wal..";
@@ -55,6 +57,7 @@ class ArchitectureTest {
                     RestoredRevisions.class,
                     Revision.class,
                     StoreCounters.class,
+                    LockPatterns.class,
                     SystemKeys.class)
             .or(resideInAnyPackage(
                     INTERNAL, PROTO, WIRE, "java..", "org.jspecify..", "org.slf4j..", "com.google.protobuf.."));
@@ -87,7 +90,7 @@ class ArchitectureTest {
             .resideInAPackage(TABLE)
             .should()
             .onlyDependOnClassesThat(
-                    SHARED_TYPES.or(resideInAnyPackage(TABLE, AUTH, LIMIT, MVCC, ROCKS, "org.rocksdb..")));
+                    SHARED_TYPES.or(resideInAnyPackage(TABLE, AUTH, LIMIT, MVCC, ROCKS, STORE_PROTO, "org.rocksdb..")));
 
     @ArchTest
     static final ArchRule request_validation_does_not_depend_on_the_store = classes()
