@@ -44,6 +44,7 @@ final class Fingerprint {
             "steps",
             "timeoutNanos",
             "lastBatchNumber",
+            "commitUnwrittenSince",
             "batch",
             "number",
             "life",

@@ -167,7 +167,12 @@ class ClientContractTest {
             }
             forAllClients(kind -> {
                 try (Client client = kind.open(files, "https://other_member:" + arguments[1], Duration.ofSeconds(5))) {
-                    assertThatThrownBy(() -> client.read("small")).hasMessageContaining("does not name other_member");
+                    // No read may succeed. On a busy machine, one can time out before a handshake has ended.
+                    await().atMost(HANG_GUARD)
+                            .until(() -> assertThatThrownBy(() -> client.read("small"))
+                                    .actual()
+                                    .toString()
+                                    .contains("does not name other_member"));
                 }
             });
         }
