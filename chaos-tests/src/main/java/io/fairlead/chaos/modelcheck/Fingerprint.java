@@ -44,7 +44,6 @@ final class Fingerprint {
             "steps",
             "timeoutNanos",
             "lastBatchNumber",
-            "commitUnwrittenSince",
             "batch",
             "number",
             "life",

@@ -35,6 +35,10 @@ public final class RaftServer {
     final ReplicatedLog log;
     final ConfigurationHistory configurations;
     final PersistentState persistent;
+
+    /** False for a member without history and term IDs, whose disk is never rolled back. */
+    private final boolean detectsForks;
+
     final ElectionEligibility eligibility;
     final ElectionTimer timer;
     final ReadIndexHandler reads;
@@ -70,6 +74,7 @@ public final class RaftServer {
         this.random = new SplitMix(seed);
         this.log = new ReplicatedLog(restored, settings.logCacheBytes());
         this.configurations = new ConfigurationHistory(restored.configurations());
+        this.detectsForks = restored.history().newId() != 0;
         this.persistent = new PersistentState(restored.hardState(), log, outbox);
         this.eligibility = new ElectionEligibility(this);
         this.timer = new ElectionTimer(this, random);
@@ -394,7 +399,9 @@ public final class RaftServer {
         repair.advanceRepair(now);
         forwarder.flush();
         appendHandler.flush();
-        persistent.queueCommitIndexIfIdle(now, settings.electionTimeoutNanos());
+        if (detectsForks) {
+            persistent.queueCommitIndexIfIdle(now, settings.electionTimeoutNanos());
+        }
         persistent.persist();
         evictCachedEntries(leadership, now);
         // The snapshot replaces the state. Entries that were applied after it could take effect twice (§7).

@@ -184,9 +184,6 @@ final class ScriptedMember implements Outbox {
      * waiting for the completion.
      */
     private void reportCompletionAndCheckOutputs(boolean awaited, String description, Consumer<RaftServer> completion) {
-        if (!awaited) {
-            runStep(core -> {}); // Any step writes an overdue commit index, which is no effect of the completion.
-        }
         long before = outputCount;
         runStep(completion);
         if (!awaited && outputCount != before) {
